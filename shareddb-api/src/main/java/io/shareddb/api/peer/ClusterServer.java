@@ -1,6 +1,5 @@
 package io.shareddb.api.peer;
 
-import io.shareddb.cluster.member.RecoveryPlan;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -13,6 +12,7 @@ import io.shareddb.api.http.Routes;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.peer.AccountClient.AccountQuery;
 import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;

@@ -1,20 +1,20 @@
 package io.shareddb.api.peer;
 
-import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.peer.AccountClient.AccountQuery;
 import io.shareddb.cluster.peer.AccountClient.AccountResponse;
 import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
 import io.shareddb.cluster.peer.AccountClient.PasswordResult;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
+import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.OperationService;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;

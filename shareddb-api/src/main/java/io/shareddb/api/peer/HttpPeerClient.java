@@ -1,7 +1,5 @@
 package io.shareddb.api.peer;
 
-import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.Json;
@@ -11,6 +9,7 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.peer.AccountClient;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.OperationClient;
@@ -23,6 +22,7 @@ import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerException.Reason;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.cluster.repair.SnapshotInstaller.SnapshotFetcher;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;

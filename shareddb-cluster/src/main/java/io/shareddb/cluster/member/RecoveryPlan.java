@@ -1,7 +1,7 @@
 package io.shareddb.cluster.member;
 
-import io.shareddb.log.Position;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.Position;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public record RecoveryPlan(
         String at,
         boolean done,
         @Nullable Long discardsAfter,
- @Nullable Fork fork) {
+        @Nullable Fork fork) {
     private static final String DOCUMENT_NAME = "recovery";
 
     /**

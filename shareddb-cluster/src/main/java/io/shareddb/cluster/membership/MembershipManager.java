@@ -439,7 +439,8 @@ public final class MembershipManager {
             NodeId id = peer.member().id();
             if (members.contains(id)
                     && !members.isVoter(id)
-                    && peer.member().kind().votes() && hasCaughtUp(peer, current)
+                    && peer.member().kind().votes()
+                    && hasCaughtUp(peer, current)
                     && promotable.test(id)) {
                 return new MemberChange(Kind.PROMOTE, id, members.index());
             }
@@ -461,7 +462,10 @@ public final class MembershipManager {
     /** A wrong setting must neither stop writes nor end failover, so a working quorum with two engines remains. */
     private boolean shouldDemote(PeerStatus peer, LogState current) {
         Members members = current.committedMembers();
-        if (self.kind() != NodeKind.FULL || peer.member().kind().votes() || !peer.reachable() || !members.isVoter(peer.member().id())) {
+        if (self.kind() != NodeKind.FULL
+                || peer.member().kind().votes()
+                || !peer.reachable()
+                || !members.isVoter(peer.member().id())) {
             return false;
         }
         List<PeerStatus> staying = peers.get().stream()
@@ -497,11 +501,11 @@ public final class MembershipManager {
         Membership peerCluster = report.agreed();
         if (peerCluster != null && report.leavesBehind(formation.clusterId(), self.id())) {
             if (!leftBehind.getAndSet(true)) { // Peers repeat it at every poll.
-            log.error(
-                    "{} reports that this cluster was recovered as {} without this node",
-                    report.member().describe(),
-                    peerCluster.clusterId());
-}
+                log.error(
+                        "{} reports that this cluster was recovered as {} without this node",
+                        report.member().describe(),
+                        peerCluster.clusterId());
+            }
             removalListener.accept(report.describeLeftBehind());
             return;
         }

@@ -1,11 +1,11 @@
 package io.shareddb.cluster.peer;
 
-import io.shareddb.log.NodeId;
-import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,9 @@ public record PeerReport(
 
     /** Returns whether the reporting node has left {@code cluster} in a promotion that includes {@code node}. */
     public boolean promotes(String cluster, NodeId node) {
-        return promotion != null && promotion.former().equals(cluster) && promotion.voters().contains(node);
+        return promotion != null
+                && promotion.former().equals(cluster)
+                && promotion.voters().contains(node);
     }
 
     /** Returns the reason for the removal of a node that this report {@linkplain #leavesBehind leaves behind}. */
@@ -74,6 +76,7 @@ public record PeerReport(
                 log,
                 members,
                 secretFingerprint,
-                monitorVersion, promotion);
+                monitorVersion,
+                promotion);
     }
 }

@@ -1,14 +1,14 @@
 package io.shareddb.cluster.recovery;
 
-import io.shareddb.log.Position;
-import java.util.Objects;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.Position;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -91,7 +91,15 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         return new Recovery(
                 survivors,
                 new RecoveryPlan(
-                        chosen.membership().clusterId(), successor, chosen.id(), voters, term, startTime, false, null, null),
+                        chosen.membership().clusterId(),
+                        successor,
+                        chosen.id(),
+                        voters,
+                        term,
+                        startTime,
+                        false,
+                        null,
+                        null),
                 false);
     }
 
@@ -127,7 +135,8 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
                         0,
                         startTime,
                         false,
-                        seq, null),
+                        seq,
+                        null),
                 false);
     }
 
@@ -141,7 +150,8 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         boolean chosen = replica.id().equals(plan.chosen());
         Position last = replica.lastPosition();
         if (chosen ? !last.equals(fork.end()) : !fork.covers(last, replica.term())) {
-            throw new RecoveryException("a leader of the former cluster has reached " + replica.id() + " since the promotion was planned");
+            throw new RecoveryException(
+                    "a leader of the former cluster has reached " + replica.id() + " since the promotion was planned");
         }
         replica.incompleteReason().filter(reason -> chosen).ifPresent(reason -> {
             throw new RecoveryException(reason);

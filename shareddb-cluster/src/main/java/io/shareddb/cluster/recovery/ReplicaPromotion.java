@@ -1,19 +1,19 @@
 package io.shareddb.cluster.recovery;
 
-import java.util.function.Predicate;
-import io.shareddb.log.Position;
-import io.shareddb.log.NodeId;
-import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.cluster.member.StateStore;
-import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.Position;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Plans a recovery of running replicas that have lost all voters. Immutable.
@@ -27,7 +27,8 @@ import java.util.List;
  */
 public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<String, String> leftOut) {
     /** The end of a refusal that names a running voter. */
-    public static final String VOTER_ADVICE = ". A voter can have more commits than the replicas: run 'shareddb cluster recover' there, or stop it";
+    public static final String VOTER_ADVICE =
+            ". A voter can have more commits than the replicas: run 'shareddb cluster recover' there, or stop it";
 
     private static final String DOCUMENT_NAME = "promoted";
     private static final Comparator<Candidate> MOST_ADVANCED = Comparator.comparingLong(
@@ -55,11 +56,20 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
      * @param startTime the current time in human-readable form
      */
     public static ReplicaPromotion of(
-            List<Candidate> candidates, Map<String, String> unavailable, String former, String successor, String startTime) {
-        long newestWrite = candidates.stream().mapToLong(candidate -> candidate.fork().lastCommitMillis()).max().orElseThrow();
+            List<Candidate> candidates,
+            Map<String, String> unavailable,
+            String former,
+            String successor,
+            String startTime) {
+        long newestWrite = candidates.stream()
+                .mapToLong(candidate -> candidate.fork().lastCommitMillis())
+                .max()
+                .orElseThrow();
         // Engines that replicate by themselves could elect a lagging member, and roll the other members back.
-        Predicate<Candidate> lags = candidate -> candidate.fork().lastSeq() == null && candidate.fork().lastCommitMillis() < newestWrite;
-        Candidate chosen = candidates.stream().filter(lags.negate()).max(MOST_ADVANCED).orElseThrow();
+        Predicate<Candidate> lags = candidate ->
+                candidate.fork().lastSeq() == null && candidate.fork().lastCommitMillis() < newestWrite;
+        Candidate chosen =
+                candidates.stream().filter(lags.negate()).max(MOST_ADVANCED).orElseThrow();
         Map<String, String> leftOut = new TreeMap<>(unavailable);
         Map<NodeId, String> voters = new TreeMap<>();
         for (Candidate candidate : candidates) {
@@ -74,7 +84,16 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
         }
         long term = candidates.stream().mapToLong(Candidate::term).max().orElseThrow() + 1;
         return new ReplicaPromotion(
-                new RecoveryPlan(former, successor, chosen.member().id(), List.copyOf(voters.keySet()), term, startTime, false, null, chosen.fork()),
+                new RecoveryPlan(
+                        former,
+                        successor,
+                        chosen.member().id(),
+                        List.copyOf(voters.keySet()),
+                        term,
+                        startTime,
+                        false,
+                        null,
+                        chosen.fork()),
                 List.copyOf(voters.values()),
                 Collections.unmodifiableMap(leftOut));
     }
@@ -85,12 +104,16 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
      * @param replicaSet whether the engines replicate by themselves, so that the log cannot complete their data
      */
     public static Optional<String> findObstacle(NodeStatus status, boolean replicaSet) {
-        boolean usable = switch (status.state()) {
-            case FOLLOWING, STALLED, DRAINING -> !status.conditions().contains(NodeStatus.Condition.HALTED);
-            // After a restart without a leader, the engine can be ahead of the commits that the node knows of.
-            case STARTING -> !replicaSet && status.engine() != null && status.conditions().isEmpty();
-            case LEADING, RESEEDING, STOPPED, FAILED -> false;
-        };
+        boolean usable =
+                switch (status.state()) {
+                    case FOLLOWING, STALLED, DRAINING -> !status.conditions().contains(NodeStatus.Condition.HALTED);
+                    // After a restart without a leader, the engine can be ahead of the commits that the node knows of.
+                    case STARTING ->
+                        !replicaSet
+                                && status.engine() != null
+                                && status.conditions().isEmpty();
+                    case LEADING, RESEEDING, STOPPED, FAILED -> false;
+                };
         return usable ? Optional.empty() : Optional.of("it is " + status.state() + ": " + status.reason());
     }
 

@@ -202,7 +202,8 @@ final class SimulatedNodes {
                     null,
                     List.of(),
                     null,
-                    null, null));
+                    null,
+                    null));
         }
 
         @Override

@@ -148,7 +148,8 @@ class MembershipManagerTest {
                 members,
                 List.of(),
                 null,
-                null, null);
+                null,
+                null);
     }
 
     private static NodeStatus status(NodeState state) {
@@ -458,7 +459,8 @@ class MembershipManagerTest {
                 log.members,
                 List.of(),
                 null,
-                null, null);
+                null,
+                null);
         manager.onPeerReport(report);
         assertThat(removals)
                 .singleElement()
@@ -489,7 +491,8 @@ class MembershipManagerTest {
         setReachable(b, NodeState.FOLLOWING);
         setReachable(c, NodeState.FOLLOWING);
         CompletableFuture<Void> released = new CompletableFuture<>();
-        manager.beforeChange(change -> change.node().equals(c.id()) ? released : CompletableFuture.completedFuture(null));
+        manager.beforeChange(
+                change -> change.node().equals(c.id()) ? released : CompletableFuture.completedFuture(null));
         CompletionStage<Members> slow = manager.remove(c.id(), false);
         assertThat(manager.remove(b.id(), false)).isCompleted();
 

@@ -99,7 +99,8 @@ class PeerStatusPollerTest {
                 null,
                 members,
                 null,
-                null, null);
+                null,
+                null);
     }
 
     @Test

@@ -1,8 +1,5 @@
 package io.shareddb.cluster.recovery;
 
-import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
-import java.util.stream.Stream;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +10,7 @@ import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.cluster.role.reconcile.ReplicaCopy;
 import io.shareddb.log.NodeId;
@@ -28,8 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -188,7 +188,8 @@ class RecoveryTest {
     void promotedReplicasContinueTheLongerLogAndAreFullNodesUntilTheirSettingChanges() throws IOException {
         writeLog(replica, 1);
         writeLog(otherReplica, 1, 2);
-        RecoveryPlan plan = promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 2, 2, 2)).plan();
+        RecoveryPlan plan = promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 2, 2, 2))
+                .plan();
 
         Recovery.ofReplica(open(otherReplica), plan).apply();
         Recovery.ofReplica(open(replica), plan).apply();
@@ -202,7 +203,8 @@ class RecoveryTest {
 
     @Test
     void replicaThatReceivedEntriesAfterThePlanIsNotPromoted() throws IOException {
-        RecoveryPlan plan = promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 1, 1, 1)).plan();
+        RecoveryPlan plan = promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 1, 1, 1))
+                .plan();
 
         for (Node node : List.of(replica, otherReplica)) {
             writeLog(node, 1, 1);
@@ -215,16 +217,21 @@ class RecoveryTest {
         Candidate chosen = candidate(replica, 2, 2, 900);
         Candidate compacted = new Candidate(chosen.member(), 2, 500, chosen.fork());
 
-        assertThat(promotion(compacted, candidate(otherReplica, 2, 2, 499)).leftOut()).isEmpty();
-        assertThat(promotion(compacted, candidate(otherReplica, 2, 2, 498)).leftOut()).hasSize(1);
+        assertThat(promotion(compacted, candidate(otherReplica, 2, 2, 499)).leftOut())
+                .isEmpty();
+        assertThat(promotion(compacted, candidate(otherReplica, 2, 2, 498)).leftOut())
+                .hasSize(1);
         // The leader of term 3 may have committed entries of term 1 that the leader of term 2 never had.
-        assertThat(promotion(chosen, candidate(otherReplica, 3, 1, 950)).leftOut()).hasSize(1);
+        assertThat(promotion(chosen, candidate(otherReplica, 3, 1, 950)).leftOut())
+                .hasSize(1);
     }
 
     @Test
     void replicaSetIsPromotedByItsEnginesAndNotByItsLog() throws IOException {
-        Candidate newerEngine = new Candidate(replica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 1), null, 20));
-        Candidate longerLog = new Candidate(otherReplica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 2), null, 10));
+        Candidate newerEngine =
+                new Candidate(replica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 1), null, 20));
+        Candidate longerLog =
+                new Candidate(otherReplica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 2), null, 10));
 
         RecoveryPlan plan = promotion(newerEngine, longerLog).plan();
 
@@ -237,7 +244,9 @@ class RecoveryTest {
     @Test
     void interruptedPromotionResumesWithOneDirectory() throws IOException {
         writeLog(replica, 1);
-        promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 1, 1, 1)).plan().write(replica.store());
+        promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 1, 1, 1))
+                .plan()
+                .write(replica.store());
 
         plan(replica).apply();
 
@@ -281,8 +290,9 @@ class RecoveryTest {
         LocalNode local = LocalNode.open(node.store(), node.member().name());
         local.acceptPlan(formation);
         local.markFormed(formation);
-        List<NodeId> voters =
-                formation.ids().stream().filter(id -> !id.equals(replica.id()) && !id.equals(otherReplica.id())).toList();
+        List<NodeId> voters = formation.ids().stream()
+                .filter(id -> !id.equals(replica.id()) && !id.equals(otherReplica.id()))
+                .toList();
         try (Disk disk = DirectoryDisk.open(logOf(node));
                 SegmentLog log =
                         SegmentLog.open(disk, 1024, Runnable::run, Position.START, false, (entry, location) -> {})) {

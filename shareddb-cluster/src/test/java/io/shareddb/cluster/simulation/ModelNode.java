@@ -220,7 +220,8 @@ final class ModelNode {
                 operator.membership.members().orElse(null),
                 operator.directory.members(),
                 null,
-                null, null);
+                null,
+                null);
     }
 
     /** Handles a join request. If another node leads, the request is forwarded to it, at most once. */

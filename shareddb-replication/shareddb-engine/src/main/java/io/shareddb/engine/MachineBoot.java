@@ -1,10 +1,10 @@
 package io.shareddb.engine;
 
-import java.time.Instant;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +20,12 @@ public final class MachineBoot {
     /** Returns a value that differs after each boot, also without a boot id. It may then change without a boot too. */
     public static String marker() {
         String id = id();
-        return !id.isEmpty() ? id : ProcessHandle.of(1).flatMap(init -> init.info().startInstant()).orElseGet(Instant::now).toString();
+        return !id.isEmpty()
+                ? id
+                : ProcessHandle.of(1)
+                        .flatMap(init -> init.info().startInstant())
+                        .orElseGet(Instant::now)
+                        .toString();
     }
 
     /**

@@ -383,7 +383,9 @@ final class RecoverCommand implements Callable<Integer> {
                     + recovery.plan().successor() + ", which replaces "
                     + recovery.plan().former() + "." + NEWLINE + "Next: Start the recovered "
                     + (survivors.size() == 1 ? "node" : "nodes") + " as usual, and check 'shareddb status'."
-                    + (recovery.plan().fork() == null ? " Then start the other nodes one at a time, with empty data directories." : " The other replicas follow by themselves.");
+                    + (recovery.plan().fork() == null
+                            ? " Then start the other nodes one at a time, with empty data directories."
+                            : " The other replicas follow by themselves.");
         }
     }
 }

@@ -156,8 +156,8 @@ final class RemainingNodes implements AutoCloseable {
      */
     void checkNoneIsAhead(Survivor chosen) {
         if (!recoveredNodes.isEmpty()) {
-            throw new RecoveryException("the cluster was already recovered, and runs on " + String.join(", ", recoveredNodes)
-                    + ". Join it with an empty data directory.");
+            throw new RecoveryException("the cluster was already recovered, and runs on "
+                    + String.join(", ", recoveredNodes) + ". Join it with an empty data directory.");
         }
         results.forEach((id, result) -> {
             NodeStatus status = result.status();

@@ -155,7 +155,8 @@ class RecoverCommandTest {
                 null,
                 membership.members(),
                 null,
-                null, null);
+                null,
+                null);
     }
 
     private void writeUpCredentials(String secret) throws IOException {

@@ -149,7 +149,8 @@ public final class Backups {
                     EngineKind.of(info.product(), info.version()).describe(),
                     dump.position().text(),
                     host.history().committed().mark().text(),
-                    host.settings().codec().keyId(cluster), info.variant());
+                    host.settings().codec().keyId(cluster),
+                    info.variant());
 
             return file.finish(format + host.settings().codec().suffix(), seq, source, "", dump.tables());
         } finally {

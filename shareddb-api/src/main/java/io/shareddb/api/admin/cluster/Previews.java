@@ -1,17 +1,17 @@
 package io.shareddb.api.admin.cluster;
 
-import java.time.Instant;
-import java.util.Objects;
-import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.Health;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.engine.role.NodeState;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -204,7 +204,8 @@ public final class Previews {
     public static Preview promote(ReplicaPromotion promotion, boolean force) {
         long lastCommitMillis = Objects.requireNonNull(promotion.plan().fork()).lastCommitMillis();
         Preview.Builder preview = new Preview.Builder()
-                .ok("These replicas restart and become the only voters: " + String.join(", ", promotion.promoted()) + ".")
+                .ok("These replicas restart and become the only voters: " + String.join(", ", promotion.promoted())
+                        + ".")
                 .warn("Commits after " + Instant.ofEpochMilli(lastCommitMillis) + " may be lost.")
                 .warn("If the former voters are running out of reach, two clusters accept writes.");
         promotion.leftOut().forEach((name, reason) -> {

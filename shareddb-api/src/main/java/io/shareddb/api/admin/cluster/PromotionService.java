@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.cluster;
 
-import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.cluster.member.RecoveryPlan;
-import java.util.concurrent.CompletionStage;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** Turns the replicas into the cluster after the loss of all voters. Thread-safe. */
 public interface PromotionService {

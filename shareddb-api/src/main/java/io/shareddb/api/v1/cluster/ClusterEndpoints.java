@@ -1,33 +1,33 @@
 package io.shareddb.api.v1.cluster;
 
-import java.time.Instant;
-import java.util.Objects;
-import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.api.admin.remote.Futures;
-import io.shareddb.cluster.recovery.ReplicaPromotion;
-import io.shareddb.api.admin.Preview;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.cluster.ClusterChanges;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.NodeDetails;
 import io.shareddb.api.admin.cluster.Previews;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -50,7 +50,8 @@ public final class ClusterEndpoints implements EndpointGroup {
     record Variable(String name, String value, @Nullable String others) {}
 
     /** The promotion from which the cluster results. The OpenAPI document describes the fields. */
-    record Promoted(String formerCluster, String at, @Nullable String lastSeq, String lastCommitAt) {}
+    record Promoted(
+            String formerCluster, String at, @Nullable String lastSeq, String lastCommitAt) {}
 
     public ClusterEndpoints(
             ManagementService service,
@@ -133,10 +134,16 @@ public final class ClusterEndpoints implements EndpointGroup {
     }
 
     private Response describePromotion() {
-        RecoveryPlan plan = service.promotions().completed().orElseThrow(() -> new ProblemException(
-                new Problem(404, "not-promoted", "This node was not promoted", "ask a node that was a replica")));
+        RecoveryPlan plan = service.promotions()
+                .completed()
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404, "not-promoted", "This node was not promoted", "ask a node that was a replica")));
         RecoveryPlan.Fork fork = Objects.requireNonNull(plan.fork());
-        return Response.json(new Promoted(plan.former(), plan.at(), fork.lastSeq() == null ? null : fork.lastSeq().toString(), Instant.ofEpochMilli(fork.lastCommitMillis()).toString()));
+        return Response.json(new Promoted(
+                plan.former(),
+                plan.at(),
+                fork.lastSeq() == null ? null : fork.lastSeq().toString(),
+                Instant.ofEpochMilli(fork.lastCommitMillis()).toString()));
     }
 
     private Response add(Request request) throws Exception {

@@ -1,6 +1,5 @@
 package io.shareddb.api.http.server;
 
-import io.shareddb.api.admin.cluster.PromotionService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.cluster.ClusterChanges;
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.PromotionService;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
@@ -132,7 +132,19 @@ class ManagementServerTest {
             Member member = new Member(ID, "peer", "127.0.0.1", 3308, 7072, 8009);
             NodeStatus status = NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0);
             return new PeerReport(
-                    "shop", 2, member, null, true, null, null, status, null, List.of(), null, peer.reportVersion(), null);
+                    "shop",
+                    2,
+                    member,
+                    null,
+                    true,
+                    null,
+                    null,
+                    status,
+                    null,
+                    List.of(),
+                    null,
+                    peer.reportVersion(),
+                    null);
         }
 
         @Override

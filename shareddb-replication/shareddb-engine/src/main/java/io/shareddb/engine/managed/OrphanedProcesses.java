@@ -87,7 +87,9 @@ public final class OrphanedProcesses {
         Path parent = data.toAbsolutePath().resolveSibling("");
         Path seen = proc.resolve(process.pid() + "/root" + parent);
         // Another user's root directory can be inaccessible, but its list of mounts is public.
-        return Files.exists(seen) ? isSameFile(seen, parent) : read(process, "mountinfo").equals(read(ProcessHandle.current(), "mountinfo"));
+        return Files.exists(seen)
+                ? isSameFile(seen, parent)
+                : read(process, "mountinfo").equals(read(ProcessHandle.current(), "mountinfo"));
     }
 
     /** Returns the processes of {@code program} whose working directory is the data directory. */

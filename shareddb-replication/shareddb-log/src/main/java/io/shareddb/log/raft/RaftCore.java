@@ -1,6 +1,5 @@
 package io.shareddb.log.raft;
 
-import io.microraft.model.message.TriggerLeaderElectionRequest;
 import static io.microraft.RaftRole.LEARNER;
 
 import io.microraft.Ordered;
@@ -21,6 +20,7 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.netty.buffer.ByteBuf;
@@ -263,7 +263,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     /** A non-voter never stands for election, because MicroRaft would count its own vote. */
     private boolean isIgnored(RaftMessage message) {
-        boolean isVote = message instanceof VoteResponse || message instanceof PreVoteResponse || message instanceof TriggerLeaderElectionRequest;
+        boolean isVote = message instanceof VoteResponse
+                || message instanceof PreVoteResponse
+                || message instanceof TriggerLeaderElectionRequest;
         return (isVote && !isVoter()) || isPrematurePreVote(message);
     }
 
@@ -444,7 +446,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     Position lastPosition() {
-        return new Position(node.state().log().lastLogOrSnapshotTerm(), node.state().log().lastLogOrSnapshotIndex());
+        return new Position(
+                node.state().log().lastLogOrSnapshotTerm(), node.state().log().lastLogOrSnapshotIndex());
     }
 
     void compact(long index) {

@@ -196,7 +196,9 @@ final class Simulation {
         if (!learners.isEmpty() && random.nextInt(3) > 0) {
             leader.changeMembership(MemberChange.Kind.PROMOTE, learners.get(random.nextInt(learners.size())));
         } else if (random.nextInt(5) == 0) {
-            leader.changeMembership(MemberChange.Kind.DEMOTE, members.voters().get(random.nextInt(members.voters().size())));
+            leader.changeMembership(
+                    MemberChange.Kind.DEMOTE,
+                    members.voters().get(random.nextInt(members.voters().size())));
         } else if (members.all().size() < MAX_MEMBERS && ids.size() < MAX_NODES && random.nextInt(5) > 0) {
             SimulatedNode newNode = addNode(new NodeId("n" + (ids.size() + 1)), members.voters());
             newNode.start();

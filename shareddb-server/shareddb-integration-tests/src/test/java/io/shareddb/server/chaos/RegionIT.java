@@ -1,50 +1,51 @@
 package io.shareddb.server.chaos;
 
-import java.util.function.BiConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.shareddb.server.proxy.Programs;
-import io.shareddb.server.postgresql.PostgresPrograms;
-import io.shareddb.server.mongodb.Mongo;
-import io.shareddb.server.endtoend.Launcher;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.mongodb.client.MongoClient;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
-import io.shareddb.junit.NodeMode;
-import io.shareddb.junit.TestNode;
-import io.shareddb.junit.TestCluster;
+import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.mongodb.Mongo;
+import io.shareddb.server.postgresql.PostgresPrograms;
+import io.shareddb.server.proxy.Programs;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.mongodb.client.MongoClient;
-import org.bson.Document;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.time.Instant;
-import java.time.Duration;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.sql.Connection;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import java.util.TreeSet;
-import java.util.NavigableSet;
-import java.util.Map;
-import java.util.List;
+import java.util.stream.Collectors;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Follows the guide to a second region, with three voters and two replicas that are 80 ms away. */
 @Tag(Tags.FAULTS)
@@ -85,7 +86,9 @@ class RegionIT {
                 .set(Setting.INIT_DB_NAME, "drill")
                 .set(Setting.LEADER_TIMEOUT, "2s")
                 .set(Setting.CLIENT_TLS, "off")
-                .set(Setting.BACKUP_TARGET, Files.createDirectory(directory.resolve("target")).toString())
+                .set(
+                        Setting.BACKUP_TARGET,
+                        Files.createDirectory(directory.resolve("target")).toString())
                 .set(Setting.BACKUP_ARCHIVE_DELAY, "3s")
                 .build();
         List<TestNode> east = cluster.nodes().subList(0, 3);
@@ -138,13 +141,17 @@ class RegionIT {
         void lose(List<TestNode> voters, List<TestNode> replicas) throws Exception {
             awaitArchive();
             TestNode entry = replicas.get(1);
-            assertThat(Launcher.run(entry, "cluster", "promote", "--yes", "--force").output()).contains("no promotion is needed");
+            assertThat(Launcher.run(entry, "cluster", "promote", "--yes", "--force")
+                            .output())
+                    .contains("no promotion is needed");
             whileWriting(() -> voters.stream()
                     .map(voter -> CompletableFuture.runAsync(voter::kill, task -> new Thread(task).start()))
                     .toList()
                     .forEach(CompletableFuture::join));
             for (TestNode replica : replicas) {
-                replica.await("has lost all voters", status -> status.path("reason").asText().contains("0 of 3 voters"));
+                replica.await(
+                        "has lost all voters",
+                        status -> status.path("reason").asText().contains("0 of 3 voters"));
             }
             // The network's forwarders still accept connections, as a balancer would.
             assertThat(entry.send("POST", "/v1/cluster/promotion", "").body()).contains("may be running", "force");
@@ -159,9 +166,19 @@ class RegionIT {
             assertThat(cluster.findLeader()).isPresent();
             NavigableSet<Integer> kept = dump();
             Map<Integer, Instant> lost = acknowledged.tailMap(kept.last(), false);
-            log.info("{} was promoted after {} ms, and lacks {} of {} commits, or {} ms: {}", family, duration.toMillis(), lost.size(), acknowledged.size(),
-                    Duration.between(acknowledged.floorEntry(kept.last()).getValue(), acknowledged.lastEntry().getValue()).toMillis(), promotion.output());
-            Instant reported = Instant.parse(get(entry, "/v1/cluster/promotion").path("lastCommitAt").asText());
+            log.info(
+                    "{} was promoted after {} ms, and lacks {} of {} commits, or {} ms: {}",
+                    family,
+                    duration.toMillis(),
+                    lost.size(),
+                    acknowledged.size(),
+                    Duration.between(
+                                    acknowledged.floorEntry(kept.last()).getValue(),
+                                    acknowledged.lastEntry().getValue())
+                            .toMillis(),
+                    promotion.output());
+            Instant reported = Instant.parse(
+                    get(entry, "/v1/cluster/promotion").path("lastCommitAt").asText());
             assertThat(lost.values()).allSatisfy(time -> assertThat(time).isAfterOrEqualTo(reported));
             lost.clear();
             whileWriting(() -> {});
@@ -170,7 +187,9 @@ class RegionIT {
 
         /** Starts the lost voters together, first with their old data, and then with empty directories. */
         void bringBack(List<TestNode> lost) throws Exception {
-            assertThat(Launcher.run(directory, lost.get(0).environment(), "cluster", "recover").output()).contains("was already recovered");
+            assertThat(Launcher.run(directory, lost.get(0).environment(), "cluster", "recover")
+                            .output())
+                    .contains("was already recovered");
             cluster.startNodes();
             for (TestNode node : lost) {
                 node.await("is refused", status -> {
@@ -209,15 +228,22 @@ class RegionIT {
                     node.stop();
                     node.set(Setting.NODE_KIND, kind).start();
                     cluster.awaitReady();
-                    node.await("is a " + kind, status -> status.path("votes").asText().equals(String.valueOf(kind.equals("full"))));
+                    node.await(
+                            "is a " + kind,
+                            status -> status.path("votes").asText().equals(String.valueOf(kind.equals("full"))));
                 }
             }
         }
 
         private void awaitArchive() {
             long seq = cluster.leader().committedSeq();
-            Poll.until("the target can rebuild transaction " + seq, TIMEOUT,
-                    () -> get(cluster.leader(), "/v1/cluster").at("/archive/toSeq").asLong(-1) >= seq);
+            Poll.until(
+                    "the target can rebuild transaction " + seq,
+                    TIMEOUT,
+                    () -> get(cluster.leader(), "/v1/cluster")
+                                    .at("/archive/toSeq")
+                                    .asLong(-1)
+                            >= seq);
         }
 
         private void assertNothingIsLost() throws Exception {
@@ -248,7 +274,9 @@ class RegionIT {
         private void write(TestNode node, AtomicBoolean running) throws SQLException {
             if (family.equals("mongodb")) {
                 try (MongoClient client = Mongo.connect(node, "&serverSelectionTimeoutMS=2000")) {
-                    repeat(running, id -> client.getDatabase("drill").getCollection("notes").insertOne(new Document("_id", id)));
+                    repeat(running, id -> client.getDatabase("drill")
+                            .getCollection("notes")
+                            .insertOne(new Document("_id", id)));
                 }
             } else {
                 try (Connection connection = node.connect("drill");
@@ -271,13 +299,36 @@ class RegionIT {
         private NavigableSet<Integer> dump() throws Exception {
             TestNode node = cluster.leader();
             Path file = directory.resolve("dump");
-            List<String> command = switch (family) {
-                case "mongodb" -> List.of("mongodump", "--uri", node.connectionString(), "--authenticationDatabase=admin", "--db=drill", "--archive=" + file);
-                case "postgresql" -> List.of(PostgresPrograms.find(PostgresPrograms.EMBEDDED, "pg_dump").toString(), "--file=" + file,
-                        "postgresql://" + cluster.user() + ":" + cluster.password() + "@" + node.host() + ":" + node.clientPort() + "/drill");
-                default -> List.of("mariadb-dump", "--no-defaults", "--skip-ssl", "--single-transaction", "--host=" + node.host(), "--port=" + node.clientPort(),
-                        "--user=" + cluster.user(), "--password=" + cluster.password(), "--result-file=" + file, "drill");
-            };
+            List<String> command =
+                    switch (family) {
+                        case "mongodb" ->
+                            List.of(
+                                    "mongodump",
+                                    "--uri",
+                                    node.connectionString(),
+                                    "--authenticationDatabase=admin",
+                                    "--db=drill",
+                                    "--archive=" + file);
+                        case "postgresql" ->
+                            List.of(
+                                    PostgresPrograms.find(PostgresPrograms.EMBEDDED, "pg_dump")
+                                            .toString(),
+                                    "--file=" + file,
+                                    "postgresql://" + cluster.user() + ":" + cluster.password() + "@" + node.host()
+                                            + ":" + node.clientPort() + "/drill");
+                        default ->
+                            List.of(
+                                    "mariadb-dump",
+                                    "--no-defaults",
+                                    "--skip-ssl",
+                                    "--single-transaction",
+                                    "--host=" + node.host(),
+                                    "--port=" + node.clientPort(),
+                                    "--user=" + cluster.user(),
+                                    "--password=" + cluster.password(),
+                                    "--result-file=" + file,
+                                    "drill");
+                    };
             Programs.Result result = Programs.execute(directory, "", command);
             assertThat(result.exitCode()).as(result.output()).isZero();
             return Pattern.compile("row-(\\d+)")

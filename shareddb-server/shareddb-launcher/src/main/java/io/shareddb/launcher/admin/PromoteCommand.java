@@ -1,18 +1,18 @@
 package io.shareddb.launcher.admin;
 
-import io.shareddb.launcher.terminal.CommandException;
-import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Terminal;
-import io.shareddb.launcher.terminal.Output;
-import io.shareddb.launcher.client.ManagementClient;
-import io.shareddb.launcher.client.UnreachableException;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.launcher.client.ApiException;
 import io.shareddb.launcher.client.ApiRequest;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Command;
-import java.util.concurrent.TimeUnit;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.client.UnreachableException;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.Terminal;
 import java.time.Duration;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** The command {@code shareddb cluster promote}. It outlasts the restart of the node that it calls. */
 @Command(
@@ -53,10 +53,13 @@ final class PromoteCommand extends ApiCommand {
         }
         String leader = awaitLeader(former, cluster, output.terminal());
         JsonNode promotion = cluster.call(ApiRequest.get(PATH));
-        String seq = promotion.hasNonNull("lastSeq") ? "transaction " + promotion.path("lastSeq").asText() + ", " : "";
+        String seq = promotion.hasNonNull("lastSeq")
+                ? "transaction " + promotion.path("lastSeq").asText() + ", "
+                : "";
         output.printMessage(
                 promotion,
-                leader + " is the leader. The last commit that was kept is " + seq + "from " + promotion.path("lastCommitAt").asText() + ".");
+                leader + " is the leader. The last commit that was kept is " + seq + "from "
+                        + promotion.path("lastCommitAt").asText() + ".");
         return ExitCodes.OK;
     }
 
@@ -65,7 +68,8 @@ final class PromoteCommand extends ApiCommand {
     }
 
     /** Returns the name of the new cluster's leader. An elected node may need any time to apply its backlog. */
-    private static String awaitLeader(String former, ManagementClient cluster, Terminal terminal) throws InterruptedException {
+    private static String awaitLeader(String former, ManagementClient cluster, Terminal terminal)
+            throws InterruptedException {
         terminal.printToStderr("Waiting for the replicas to restart, to elect a leader, and to apply their logs.");
         String shown = "";
         long sinceNanos = System.nanoTime();

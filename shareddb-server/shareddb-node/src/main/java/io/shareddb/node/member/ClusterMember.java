@@ -1,9 +1,5 @@
 package io.shareddb.node.member;
 
-import io.shareddb.cluster.member.RecoveryPlan.Fork;
-import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
-import io.shareddb.cluster.recovery.ReplicaPromotion;
-import io.shareddb.log.history.CommitPoint;
 import io.shareddb.api.admin.check.CheckedEngine;
 import io.shareddb.api.admin.check.PendingDdlChecks;
 import io.shareddb.api.peer.HttpPeerClient;
@@ -13,6 +9,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.RecoveryPlan.Fork;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.NodeStatus;
@@ -20,6 +17,8 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.LeaderPreference;
@@ -64,7 +63,7 @@ import io.shareddb.log.LogState;
 import io.shareddb.log.LogTimings;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
-import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.history.CommitPoint;
 import io.shareddb.log.history.LeadershipListener;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.DaemonThreads;
@@ -666,15 +665,21 @@ public final class ClusterMember implements AutoCloseable {
             throw new OperationException(self.name() + " is in contact with a leader, so no promotion is needed");
         }
         if (state.members().isVoter(localId)
-                || peers().stream().anyMatch(peer -> peer.reachable() && state.members().isVoter(peer.member().id()))) {
+                || peers().stream()
+                        .anyMatch(peer -> peer.reachable()
+                                && state.members().isVoter(peer.member().id()))) {
             throw new OperationException(self.name() + " is a voter or reaches one" + ReplicaPromotion.VOTER_ADVICE);
         }
         CommitPoint committed = history.committed();
         Optional<Long> ownWrite = engine.filter(ReplicaSetProcess.class::isInstance)
                 .map(process -> ((ReplicaSetProcess) process).administer().lastWriteMillis());
-        return log.lastPosition().thenApply(end -> new Candidate(self, state.term(), state.firstIndex(),
-                ownWrite.map(millis -> new Fork(end, null, millis))
-                        .orElse(new Fork(end, committed.seq(), committed.timestampMillis()))));
+        return log.lastPosition()
+                .thenApply(end -> new Candidate(
+                        self,
+                        state.term(),
+                        state.firstIndex(),
+                        ownWrite.map(millis -> new Fork(end, null, millis))
+                                .orElse(new Fork(end, committed.seq(), committed.timestampMillis()))));
     }
 
     public MembershipManager membershipManager() {

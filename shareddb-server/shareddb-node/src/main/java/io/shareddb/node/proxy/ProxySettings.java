@@ -33,7 +33,9 @@ public final class ProxySettings {
                 .with(config.access().consistency())
                 .withTransactionReplay(config.access().transactionReplay())
                 .withUnsafeRowChanges(config.access().unsafeRowChanges())
-                .with(new ProxyConfig.Ingress(balancers.isEmpty() ? address -> false : AddressAllowList.of(balancers), config.ports().advertisedClient()))
+                .with(new ProxyConfig.Ingress(
+                        balancers.isEmpty() ? address -> false : AddressAllowList.of(balancers),
+                        config.ports().advertisedClient()))
                 .with(tls);
     }
 }

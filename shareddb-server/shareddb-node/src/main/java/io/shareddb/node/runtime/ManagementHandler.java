@@ -1,7 +1,7 @@
 package io.shareddb.node.runtime;
 
-import io.shareddb.api.admin.cluster.PromotionService;
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.PromotionService;
 import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
@@ -30,7 +30,8 @@ record ManagementHandler(
         LocalNode local,
         CurrentMember current,
         Supplier<NodeStatus> statusSource,
-        HttpPeerClient peerClient, PromotionService promotions)
+        HttpPeerClient peerClient,
+        PromotionService promotions)
         implements ManagementService {
 
     @Override

@@ -1,6 +1,5 @@
 package io.shareddb.node.runtime;
 
-import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.netty.util.NetUtil;
 import io.shareddb.api.http.HttpServer.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
@@ -19,6 +18,7 @@ import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
@@ -139,7 +139,10 @@ public final class NodeRuntime implements AutoCloseable {
             config = settings.current();
             allowList = AddressAllowList.of(config.access().allowedClients());
             local = LocalNode.open(store, config.nodeName());
-            self = self(config, local, ReplicaPromotion.resolveKind(store, config.cluster().kind()));
+            self = self(
+                    config,
+                    local,
+                    ReplicaPromotion.resolveKind(store, config.cluster().kind()));
             trust = NodeTrust.of(config);
             secretFingerprint = trust.fingerprint();
             Discovery listedPeers = Peers.discovery(config.cluster(), closer);
@@ -207,7 +210,15 @@ public final class NodeRuntime implements AutoCloseable {
                             management.audit(),
                             management.monitor().idleDetector()));
             ClusterService peerHandler = new PeerHandler(
-                    self, member, this::report, bootstrap, announcedPeers, proxy, management.server(), peerClient, promoter);
+                    self,
+                    member,
+                    this::report,
+                    bootstrap,
+                    announcedPeers,
+                    proxy,
+                    management.server(),
+                    peerClient,
+                    promoter);
             PendingConnections pending = new PendingConnections(SharedPort.MAX_PENDING);
             ClusterServer clusterApi = closer.register(
                     "cluster API",
@@ -266,7 +277,8 @@ public final class NodeRuntime implements AutoCloseable {
                 ports.advertiseHost(),
                 ports.advertisedClient(),
                 ports.advertisedCluster(),
-                ports.admin(), kind);
+                ports.admin(),
+                kind);
     }
 
     private InetSocketAddress address(int port) {
@@ -494,7 +506,8 @@ public final class NodeRuntime implements AutoCloseable {
                         .orElse(null),
                 member.members(),
                 secretFingerprint,
-                management.monitor().reportVersion(), promoter.completed().orElse(null));
+                management.monitor().reportVersion(),
+                promoter.completed().orElse(null));
     }
 
     /** Returns the current role, which the listener may not have received yet. Does not block. */

@@ -1,7 +1,5 @@
 package io.shareddb.node.runtime;
 
-import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.server.ManagementServer;
@@ -11,6 +9,7 @@ import io.shareddb.cluster.bootstrap.Bootstrap;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.peer.AccountClient.AccountQuery;
 import io.shareddb.cluster.peer.AccountClient.AccountResponse;
 import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
@@ -22,6 +21,7 @@ import io.shareddb.cluster.peer.OperationService.RemoveRequest;
 import io.shareddb.cluster.peer.OperationService.TransferRequest;
 import io.shareddb.cluster.peer.OperationService.TransferResult;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -50,7 +50,8 @@ record PeerHandler(
         Set<PeerAddress> announcedPeers,
         NodeProxy proxy,
         ManagementServer management,
-        HttpPeerClient peers, Promoter promoter)
+        HttpPeerClient peers,
+        Promoter promoter)
         implements ClusterService {
     private static final int MAX_ANNOUNCED_PEERS = 20;
 

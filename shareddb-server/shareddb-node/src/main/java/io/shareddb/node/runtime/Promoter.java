@@ -1,50 +1,50 @@
 package io.shareddb.node.runtime;
 
-import java.util.stream.Stream;
-import java.util.concurrent.CompletionException;
-import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.api.admin.cluster.PromotionService;
-import io.shareddb.cluster.recovery.RecoveryException;
-import io.shareddb.cluster.recovery.Recovery;
-import io.shareddb.cluster.recovery.Survivor;
-import io.shareddb.engine.spi.EngineProvider;
-import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.api.admin.remote.Futures;
-import io.shareddb.cluster.peer.Failures;
-import io.shareddb.cluster.peer.PeerException;
-import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
-import io.shareddb.cluster.recovery.ReplicaPromotion;
+import io.shareddb.api.peer.HttpPeerClient;
+import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.peer.PeerReport;
-import io.shareddb.cluster.repair.RestartRequiredException;
-import io.shareddb.api.peer.HttpPeerClient;
-import io.shareddb.node.member.ClusterMember;
-import io.shareddb.node.member.CurrentMember;
-import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.member.Member;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
+import io.shareddb.cluster.peer.Failures;
+import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.peer.PeerException;
+import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.recovery.Recovery;
+import io.shareddb.cluster.recovery.RecoveryException;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
+import io.shareddb.cluster.recovery.Survivor;
+import io.shareddb.cluster.repair.RestartRequiredException;
+import io.shareddb.engine.ReplicaSetProcess;
+import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.member.ClusterMember;
+import io.shareddb.node.member.CurrentMember;
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.UUID;
-import java.util.Objects;
-import java.util.Optional;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's part of a {@link ReplicaPromotion}. The node stops, applies the plan to its files, and starts again.
@@ -65,20 +65,31 @@ final class Promoter implements PromotionService {
     private final AtomicReference<@Nullable RecoveryPlan> pending = new AtomicReference<>();
 
     /** The answer of a member: its report, or else the failure of the request. */
-    private record Probe(Member member, @Nullable PeerReport report, @Nullable Throwable failure) {
+    private record Probe(
+            Member member,
+            @Nullable PeerReport report,
+            @Nullable Throwable failure) {
         /** Returns whether the address answered without a report, as a node with another secret or a balancer does. */
         boolean isInconclusive() {
-            return failure != null && !(Failures.unwrap(failure) instanceof PeerException peer && peer.reason() == PeerException.Reason.UNREACHABLE);
+            return failure != null
+                    && !(Failures.unwrap(failure) instanceof PeerException peer
+                            && peer.reason() == PeerException.Reason.UNREACHABLE);
         }
     }
 
-    Promoter(LocalNode local, StateStore store, CurrentMember member, HttpPeerClient peers, Consumer<RestartRequiredException> restart) {
+    Promoter(
+            LocalNode local,
+            StateStore store,
+            CurrentMember member,
+            HttpPeerClient peers,
+            Consumer<RestartRequiredException> restart) {
         this.local = local;
         this.store = store;
         this.member = member;
         this.peers = peers;
         this.restart = restart;
-        this.completed = RecoveryPlan.read(store).filter(plan -> plan.fork() != null && plan.successor().equals(clusterId()));
+        this.completed = RecoveryPlan.read(store)
+                .filter(plan -> plan.fork() != null && plan.successor().equals(clusterId()));
     }
 
     private String clusterId() {
@@ -105,21 +116,26 @@ final class Promoter implements PromotionService {
             Optional<String> obstacle = findObstacle(probe);
             if (obstacle.isEmpty()) {
                 try {
-                    candidates.add(peers.candidate(peer.clusterAddress()).toCompletableFuture().join());
+                    candidates.add(peers.candidate(peer.clusterAddress())
+                            .toCompletableFuture()
+                            .join());
                 } catch (CompletionException e) {
                     if (Failures.unwrap(e) instanceof OperationException refusal) {
                         throw refusal;
                     }
-                    unavailable.put(peer.name(), String.valueOf(Failures.unwrap(e).getMessage()));
+                    unavailable.put(
+                            peer.name(), String.valueOf(Failures.unwrap(e).getMessage()));
                 }
             } else if (peer.kind() == NodeKind.REPLICA || probe.isInconclusive()) {
                 unavailable.put(peer.name(), obstacle.get());
             }
         }
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        ReplicaPromotion promotion = ReplicaPromotion.of(candidates, unavailable, clusterId(), UUID.randomUUID().toString(), now);
+        ReplicaPromotion promotion = ReplicaPromotion.of(
+                candidates, unavailable, clusterId(), UUID.randomUUID().toString(), now);
         if (!promotion.plan().voters().contains(local.id())) {
-            throw new OperationException("this node is behind the other replicas: wait, or run the command on one of " + promotion.promoted());
+            throw new OperationException("this node is behind the other replicas: wait, or run the command on one of "
+                    + promotion.promoted());
         }
         return promotion;
     }
@@ -130,7 +146,8 @@ final class Promoter implements PromotionService {
         PeerReport report = probe.report();
         if (report == null) {
             Throwable cause = Failures.unwrap(Objects.requireNonNull(probe.failure()));
-            String state = probe.isInconclusive() ? "it sends no report, although it may be running" : "it is unreachable";
+            String state =
+                    probe.isInconclusive() ? "it sends no report, although it may be running" : "it is unreachable";
             return Optional.of(state + " (" + cause.getMessage() + ")");
         }
         Membership cluster = report.agreed();
@@ -147,7 +164,10 @@ final class Promoter implements PromotionService {
     }
 
     private boolean hasReplicaSet() {
-        return member.get().flatMap(ClusterMember::engine).filter(ReplicaSetProcess.class::isInstance).isPresent();
+        return member.get()
+                .flatMap(ClusterMember::engine)
+                .filter(ReplicaSetProcess.class::isInstance)
+                .isPresent();
     }
 
     /** Asks the given members, except this node, in parallel. Blocks for a few seconds at most. */
@@ -197,7 +217,8 @@ final class Promoter implements PromotionService {
         if (plan == null) {
             return;
         }
-        try (Survivor replica = Survivor.open(layout.directory().toString(), store, layout.log(), layout.history(), provider.families())) {
+        try (Survivor replica = Survivor.open(
+                layout.directory().toString(), store, layout.log(), layout.history(), provider.families())) {
             Recovery recovery = Recovery.ofReplica(replica, plan);
             recovery.apply();
             log.info("{} was promoted: {}", local.id(), recovery.plan());
@@ -221,7 +242,9 @@ final class Promoter implements PromotionService {
                 .toList();
         List<PeerReport> reports = List.of();
         for (int attempt = 0; attempt < STARTUP_PROBES && reports.isEmpty(); attempt++) {
-            reports = probe(replicas).stream().flatMap(probe -> Stream.ofNullable(probe.report())).toList();
+            reports = probe(replicas).stream()
+                    .flatMap(probe -> Stream.ofNullable(probe.report()))
+                    .toList();
         }
         reports.stream()
                 .filter(report -> report.leavesBehind(clusterId(), local.id()))

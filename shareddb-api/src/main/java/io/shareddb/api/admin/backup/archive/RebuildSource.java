@@ -169,9 +169,10 @@ public final class RebuildSource {
                         throw new RebuildException("the backups come from " + writer + ", but this node has "
                                 + engine.get().describe() + ". Set ENGINE_BINARY to the same series");
                     }
-                    engine.flatMap(kind -> base.findVariantProblem(kind.variant())).ifPresent(problem -> {
-                        throw new RebuildException(problem);
-                    });
+                    engine.flatMap(kind -> base.findVariantProblem(kind.variant()))
+                            .ifPresent(problem -> {
+                                throw new RebuildException(problem);
+                            });
                     log.info(
                             "the rebuild starts from {} and ends at transaction {}: generation={} cluster={}",
                             base.id(),

@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.backup.store;
 
-import java.util.Optional;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TableChecksum;
@@ -12,6 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,13 @@ public record Backup(
      * @param key the {@linkplain BackupCodec#keyId ID of the key} that encrypted the file
      * @param variant the engine's {@linkplain EngineKind#variant variant}, or null if it is unknown
      */
-    public record Source(String cluster, String engine, String position, String mark, String key, @Nullable String variant) {
+    public record Source(
+            String cluster,
+            String engine,
+            String position,
+            String mark,
+            String key,
+            @Nullable String variant) {
         public Source {
             mark = LogMark.parse(mark).text();
         }

@@ -37,7 +37,8 @@ record FakeBackup(Backup manifest, ByteArrayOutputStream file) {
                 "MariaDB 10.11.5",
                 state.position().text(),
                 node.history().committed().mark().text(),
-                codec.keyId(cluster), "lower_case_table_names=0");
+                codec.keyId(cluster),
+                "lower_case_table_names=0");
         return new FakeBackup(
                 new Backup(
                         id,

@@ -103,7 +103,10 @@ final class MongoEngine implements ReplicaSetEngine {
 
     @Override
     public long lastWriteMillis() {
-        return server.admin("replSetGetStatus").getDocument("optimes").getDateTime("lastAppliedWallTime").getValue();
+        return server.admin("replSetGetStatus")
+                .getDocument("optimes")
+                .getDateTime("lastAppliedWallTime")
+                .getValue();
     }
 
     private static String describeSync(BsonDocument sync) {

@@ -1,12 +1,11 @@
 package io.shareddb.engine.mysql.history;
 
-import java.util.Locale;
-import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.ChangeStream;
 import io.shareddb.engine.history.changes.RowChange;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.changes.BinlogChangeStream;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
@@ -14,6 +13,7 @@ import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
@@ -109,6 +109,8 @@ public final class BinlogDecoder implements ChangeDecoder {
         return engine.filter(process -> !lower.equals(tables) && process.isAlive())
                         .map(process -> process.administer().info().variant())
                         .filter(TableNameCase.LOWER::equals)
-                        .isPresent() ? lower : tables;
+                        .isPresent()
+                ? lower
+                : tables;
     }
 }

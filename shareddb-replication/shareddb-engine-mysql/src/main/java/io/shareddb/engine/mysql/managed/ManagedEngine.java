@@ -102,7 +102,8 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         this.flavor = program.flavor();
         this.committedPosition = () -> flavor.parsePosition("");
         this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
-        this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.marker());
+        this.powerLoss =
+                new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.marker());
         this.snapshots = new ManagedFileSnapshots(config, data.path(), flavor, this::access, this::replaceData);
     }
 
@@ -338,7 +339,8 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     }
 
     private LastGoodOptions lastGoodOptions() {
-        return new LastGoodOptions(config.directory(), config.bufferPoolMegabytes(), EngineOptions.localOptions(config));
+        return new LastGoodOptions(
+                config.directory(), config.bufferPoolMegabytes(), EngineOptions.localOptions(config));
     }
 
     /** Kills the engines that a killed operator has left on {@code data}, and returns their number. */

@@ -78,11 +78,7 @@ class StatementClassifierTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "show global status",
-                "SHOW /*!50002 GLOBAL */ STATUS", "SHOW GLOBAL STATUS;"
-            })
+    @ValueSource(strings = {"show global status", "SHOW /*!50002 GLOBAL */ STATUS", "SHOW GLOBAL STATUS;"})
     void globalStatusRunsOnTheNode(String sql) {
         assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.NODE));
     }
