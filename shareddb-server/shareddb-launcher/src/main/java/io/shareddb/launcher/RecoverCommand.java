@@ -348,7 +348,8 @@ final class RecoverCommand implements Callable<Integer> {
             } else {
                 lines.add("Kept:   All transactions in this Raft log are known to be committed.");
             }
-            lines.add("Lost:   Any transaction that only the lost nodes stored. A commit needed " + (voters / 2 + 1)
+            lines.add("Lost:   Any transaction that only the lost nodes stored. A commit needed "
+                    + (voters == 2 ? 2 : (voters + 1) / 2)
                     + " of the " + voters + " voters.");
             lines.add("        The number of such transactions is unknown. Compare the data with your"
                     + " application's records.");
