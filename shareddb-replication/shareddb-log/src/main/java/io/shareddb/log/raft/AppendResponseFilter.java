@@ -1,12 +1,17 @@
 package io.shareddb.log.raft;
 
+import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.log.RaftLog;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.LeaderState;
+import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +22,8 @@ final class AppendResponseFilter {
     private final RaftNodeImpl node;
     private final MessageCodec codec;
     private final Consumer<RaftMessage> raftHandler;
+    private final Map<RaftEndpoint, AppendEntriesSuccessResponse> held = new LinkedHashMap<>();
+    private int establishedTerm; // The last term whose first commit needs or has a majority.
 
     /**
      * Creates the filter.
@@ -43,11 +50,43 @@ final class AppendResponseFilter {
         return leaderState == null ? null : leaderState.getFollowerStateOrNull(response.getSender());
     }
 
-    /** Handles an acknowledgement, and sends any entries that would otherwise wait for the next heartbeat. */
+    /**
+     * Handles an acknowledgement. MicroRaft commits on half of an even number of voters. The other half could still
+     * elect a former leader under that leader's uncommitted membership, unless one of them has an entry of this term.
+     * The first acknowledgements of a term therefore wait for a majority (workaround 18 in ADR 2).
+     */
     void onSuccess(AppendEntriesSuccessResponse response) {
         if (isStale(response)) {
             return;
         }
+        RaftState state = node.state();
+        if (state.term() == establishedTerm
+                || state.leaderState() == null
+                || !state.isVotingMember(response.getSender())
+                || !isUncommittedInThisTerm(response.getLastLogIndex())) {
+            deliver(response);
+            return;
+        }
+        held.values().removeIf(this::isStale);
+        held.put(response.getSender(), response);
+        int copies = held.size() + (isUncommittedInThisTerm(state.leaderState().flushedLogIndex()) ? 1 : 0);
+        int majority = state.leaderElectionQuorumSize();
+        if (copies >= majority || state.logReplicationQuorumSize() == majority) {
+            establishedTerm = state.term();
+            List.copyOf(held.values()).forEach(this::deliver);
+            held.clear();
+        }
+    }
+
+    private boolean isUncommittedInThisTerm(long index) {
+        RaftState state = node.state();
+        return index > state.commitIndex()
+                && state.log().containsLogEntry(index)
+                && state.log().getLogEntry(index).getTerm() == state.term();
+    }
+
+    /** Passes on an acknowledgement, and sends any entries that would otherwise wait for the next heartbeat. */
+    private void deliver(AppendEntriesSuccessResponse response) {
         raftHandler.accept(response);
         node.tryRunQueries(); // MicroRaft omits this if the response advances the match index but not the commit index.
         FollowerState follower = senderState(response);

@@ -591,9 +591,15 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private void onRemoved() {
         RemovedException cause = new RemovedException(settings.self());
         log.info("the Raft log of {} is stopping: {}", settings.self(), cause.getMessage());
-        stop();
-        transport.disconnect();
+        retire();
         listener.onFatal(cause);
+    }
+
+    void retire() {
+        if (!stopped) {
+            stop();
+            transport.disconnect();
+        }
     }
 
     private void publishMatchIndexes() {

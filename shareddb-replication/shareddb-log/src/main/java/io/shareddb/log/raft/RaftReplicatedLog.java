@@ -316,6 +316,11 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return submit(future, running -> future.complete(running.latestSnapshot()));
     }
 
+    /** Makes a started log stop voting and acknowledging. Its entries stay readable. Idempotent; does not block. */
+    public void retire() {
+        var unused = submit(new CompletableFuture<>(), RaftCore::retire);
+    }
+
     /** Returns the position of this node's last entry, committed or not. */
     public CompletionStage<Position> lastPosition() {
         CompletableFuture<Position> future = new CompletableFuture<>();

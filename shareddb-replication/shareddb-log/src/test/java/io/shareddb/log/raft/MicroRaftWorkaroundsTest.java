@@ -53,6 +53,28 @@ class MicroRaftWorkaroundsTest {
     }
 
     @Test
+    void firstCommitOfATermNeedsThreeOfFourVoters() { // 18
+        ScriptedNode leader = new ScriptedNode(N1, N2, N3, N4);
+        leader.winElection(N3);
+
+        leader.replicateTo(N2);
+        assertThat(leader.state().commitIndex()).isZero();
+
+        leader.replicateTo(N3);
+        assertThat(leader.state().commitIndex()).isOne();
+    }
+
+    @Test
+    void retiredFollowerAcknowledgesNothing() {
+        node.log().retire();
+        node.advance(0);
+
+        node.receiveAppend(N2, 1, 0, 0, entries(1, 1, 1));
+
+        assertThat(node.takeSent(N2, AppendEntriesSuccessResponse.class)).isEmpty();
+    }
+
+    @Test
     void followerAcceptsAppendThatStartsBeforeItsSnapshot() { // 2
         long last = SNAPSHOT_EVERY + 2;
         node.receiveAppend(N2, 1, 0, last, entries(1, 1, last));

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,13 +162,15 @@ final class ScriptedNode {
 
     // --- Steps of the protocol
 
-    /** Waits for the leader timeout, and lets {@code n2} grant the pre-vote and the vote. */
-    void winElection() {
+    /** Waits for the leader timeout, and lets {@code n2} and {@code others} grant the pre-vote and the vote. */
+    void winElection(NodeId... others) {
         forgetSent();
         advance(700);
         int term = takeLastSent(N2, PreVoteRequest.class).getTerm();
-        receivePreVote(N2, term);
-        receive(N2, frame -> frame.writeByte(5).writeInt(term).writeBoolean(true));
+        List<NodeId> voters = Stream.concat(Stream.of(N2), Stream.of(others)).toList();
+        voters.forEach(voter -> receivePreVote(voter, term));
+        voters.forEach(voter ->
+                receive(voter, frame -> frame.writeByte(5).writeInt(term).writeBoolean(true)));
     }
 
     /** Lets {@code follower} acknowledge each append request until the leader has nothing more to send. */
