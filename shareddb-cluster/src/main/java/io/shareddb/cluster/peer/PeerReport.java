@@ -59,7 +59,7 @@ public record PeerReport(
     public String describeLeftBehind() {
         return "was left behind: " + member.describe()
                 + " reports that the cluster was recovered without this node after a quorum loss, so"
-                + " the data on this node may differ";
+                + " the data on this node may differ. Keep a copy, because it can have commits that the cluster lacks";
     }
 
     /** Returns a copy of this report with the given status. */

@@ -206,7 +206,10 @@ public final class Previews {
         Preview.Builder preview = new Preview.Builder()
                 .ok("These replicas restart and become the only voters: " + String.join(", ", promotion.promoted())
                         + ".")
-                .warn("Commits after " + Instant.ofEpochMilli(lastCommitMillis) + " may be lost.")
+                .warn("Commits that have not reached them are lost."
+                        + (lastCommitMillis == 0
+                                ? ""
+                                : " They have at least those up to " + Instant.ofEpochMilli(lastCommitMillis) + "."))
                 .warn("If the former voters are running out of reach, two clusters accept writes.");
         promotion.leftOut().forEach((name, reason) -> {
             String text = name + " is left out, because " + reason + ".";

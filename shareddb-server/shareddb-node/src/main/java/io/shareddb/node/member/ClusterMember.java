@@ -605,6 +605,9 @@ public final class ClusterMember implements AutoCloseable {
     private void onReport(PeerReport report) {
         flowControl.onPeerStatus(report.member(), report.status(), roleStatus());
         membershipManager.onPeerReport(report);
+        if (report.leavesBehind(membership.clusterId(), localId)) {
+            log.retire(); // A leader that has not heard of the recovery must lose its quorum.
+        }
         peerListeners.forEach(listener -> listener.accept(report));
     }
 

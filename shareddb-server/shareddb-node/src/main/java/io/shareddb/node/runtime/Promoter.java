@@ -240,14 +240,16 @@ final class Promoter implements PromotionService {
         List<Member> replicas = MemberDirectory.load(store).orElse(List.of()).stream()
                 .filter(peer -> peer.kind() == NodeKind.REPLICA)
                 .toList();
-        List<PeerReport> reports = List.of();
-        for (int attempt = 0; attempt < STARTUP_PROBES && reports.isEmpty(); attempt++) {
-            reports = probe(replicas).stream()
+        for (int attempt = 0; attempt < STARTUP_PROBES && local.removalReason().isEmpty(); attempt++) {
+            List<Probe> probes = probe(replicas);
+            probes.stream()
                     .flatMap(probe -> Stream.ofNullable(probe.report()))
+                    .filter(report -> report.leavesBehind(clusterId(), local.id()))
+                    .forEach(report -> local.markRemoved(report.describeLeftBehind()));
+            replicas = probes.stream()
+                    .filter(probe -> probe.report() == null)
+                    .map(Probe::member)
                     .toList();
         }
-        reports.stream()
-                .filter(report -> report.leavesBehind(clusterId(), local.id()))
-                .forEach(report -> local.markRemoved(report.describeLeftBehind()));
     }
 }
