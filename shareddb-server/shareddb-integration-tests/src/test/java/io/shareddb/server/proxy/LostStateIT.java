@@ -5,24 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,6 +62,7 @@ class LostStateIT {
                 "CREATE TRIGGER link BEFORE INSERT ON line FOR EACH ROW SET NEW.order_id = LAST_INSERT_ID()",
                 "CREATE FUNCTION bump() RETURNS INT DETERMINISTIC BEGIN UPDATE orders SET n = n + 1; RETURN 1; END",
                 "CREATE PROCEDURE dynamic() BEGIN PREPARE p FROM 'DO 1'; EXECUTE p; END",
+                "CREATE PROCEDURE total() SELECT FOUND_ROWS()",
                 "CREATE VIEW bumping AS SELECT bump() AS id");
     }
 
@@ -80,6 +85,27 @@ class LostStateIT {
         follower.close();
         leader.close();
         TestProxy.eventually(() -> engine.clientCount() == 0);
+    }
+
+    @Test
+    @ExpectedLog("stored programs cannot be read")
+    void routineDoesNotRunBeforeItsDefinitionIsKnown() throws Exception {
+        AtomicBoolean applied = new AtomicBoolean();
+        try (Connection connection = follower.connect()) {
+            run(connection, "SELECT id FROM orders FOR UPDATE", "SELECT id FROM orders WHERE id = 0");
+            leader.cluster.usePrograms(
+                    new StoredPrograms(() -> Optional.of(engine.administration()), (session, seq) -> {
+                        Poll.until("the definitions may be read", Duration.ofMinutes(1), applied::get);
+                        return true;
+                    }));
+            follower.cluster.usePrograms(new StoredPrograms(Optional::empty, (session, seq) -> true));
+            assertThatThrownBy(() -> run(connection, "CALL total()")).hasMessageContaining("not yet read");
+
+            applied.set(true);
+            assertThatThrownBy(() -> run(connection, "CALL total()")).hasMessageContaining("refuses FOUND_ROWS");
+            run(connection, "SELECT id FROM orders WHERE id = 0 FOR UPDATE");
+            assertThat(queryValue(connection, "CALL total()")).isEqualTo("0");
+        }
     }
 
     @ParameterizedTest

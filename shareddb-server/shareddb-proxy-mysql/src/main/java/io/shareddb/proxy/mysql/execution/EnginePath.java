@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.proxy.CommitGate;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The path to this node's engine. A follower checks the programs that a read uses. The leader refuses hazards,
@@ -30,6 +32,8 @@ import java.util.concurrent.CompletionStage;
  * Event loop only.
  */
 final class EnginePath extends BackendPath {
+    private static final long POLL_MILLIS = 20;
+
     private final TransactionTokens tokens;
     private final CommitAttribution attribution;
     private final CommitGate gate;
@@ -60,10 +64,35 @@ final class EnginePath extends BackendPath {
         }
         return checkHazards(request, backend, step)
                 || rewriteDdl(request, backend, step)
+                || requirePrograms(execution, request, step)
                 || loadStoredPrograms(request, step)
                 || proveValues(execution, request, backend, step)
                 || writeMarker(execution, request, backend, step)
                 || tokens.prepare(request, backend, step);
+    }
+
+    /**
+     * Holds a call of a routine until the definitions are known, and refuses it at its deadline. The routine could
+     * otherwise read or leave session state unnoticed. Returns true if a step has begun.
+     */
+    private boolean requirePrograms(Execution execution, ClientCommand request, Execution.StepListener step) {
+        StoredPrograms programs = request.statement().callsRoutine() && request.runsStatement()
+                ? session.cluster().programs().orElse(null)
+                : null;
+        if (programs == null || programs.hasLoaded(execution.requireProgramsVersion(programs.version()))) {
+            return false;
+        }
+        execution.stopTimer();
+        var unused = programs.refresh();
+        long waitedNanos = System.nanoTime() - execution.startNanos();
+        if (waitedNanos < session.config().timeouts().leaderWait().toNanos()) {
+            var unusedTimer =
+                    session.channel().eventLoop().schedule(step::stepCompleted, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            step.stepFailed(ProxyErrors.refused(
+                    new Refusal("this call", "the leader has not yet read the stored programs; try again")));
+        }
+        return true;
     }
 
     /** Asks the engine whether the session has set a lost value again. Returns true if a step has begun. */

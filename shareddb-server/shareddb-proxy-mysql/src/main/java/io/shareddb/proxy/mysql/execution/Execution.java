@@ -74,6 +74,7 @@ public final class Execution {
     private boolean databaseUnavailable;
     private boolean readIndexKnown;
     private Tracing tracing = Tracing.PENDING;
+    private long programsVersion;
     private long minSeq;
     private long acknowledgedSeq = -1; // The highest sequence number that the node had acknowledged at the start.
     private @Nullable Backend longDataSentTo;
@@ -225,9 +226,15 @@ public final class Execution {
         prefersLeader = true;
     }
 
-    /** Returns the mutable set of lost values that the current backend has shown to have for this command. */
+    /** Returns the mutable set of lost values that need no further check on the current backend for this command. */
     Set<StateKind> provenValues() {
         return provenValues;
+    }
+
+    /** Returns the argument of the first call, so that later DDL does not prolong the wait for stored programs. */
+    long requireProgramsVersion(long current) {
+        programsVersion = programsVersion == 0 ? current : programsVersion;
+        return programsVersion;
     }
 
     Tracing tracing() {

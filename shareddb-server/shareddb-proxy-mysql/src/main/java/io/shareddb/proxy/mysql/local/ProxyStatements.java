@@ -190,13 +190,16 @@ public final class ProxyStatements {
                 }
                 session.state().transactionReplay(assign.value().equalsIgnoreCase("DEFAULT") ? null : wanted.get());
             }
-            case LostState.VARIABLE -> {
+            case LostState.VARIABLE, LostState.COUNTS_VARIABLE -> {
                 if (!session.isPeer()) {
                     return failure(ProxyErrors.peersOnly());
                 }
                 Stream.of(assign.value().split(","))
                         .map(StateKind::valueOf)
-                        .forEach(session.state().lost()::add);
+                        .forEach(
+                                assign.variable().equals(LostState.VARIABLE)
+                                        ? session.state().lost()::add
+                                        : kind -> session.backends().forget(kind, null));
             }
             case SEQ, LAST_ENGINE -> {
                 return failure(ProxyErrors.readOnlyVariable(assign.variable()));

@@ -110,6 +110,16 @@ public final class StoredPrograms {
         return changeSeq > seq;
     }
 
+    /** Returns a positive number that grows with each change of the programs. */
+    public long version() {
+        return version.get();
+    }
+
+    /** Returns whether the catalog has all changes up to an earlier result of {@link #version}. */
+    public boolean hasLoaded(long requiredVersion) {
+        return loadedVersion >= requiredVersion && !isUnknown();
+    }
+
     public boolean isStale() {
         return loadedVersion != version.get();
     }

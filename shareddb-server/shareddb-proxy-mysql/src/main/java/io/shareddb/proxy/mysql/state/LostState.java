@@ -10,6 +10,9 @@ public final class LostState {
     /** The variable with which a node gives the leader the {@link #values}, separated by commas. */
     public static final String VARIABLE = "shareddb_lost";
 
+    /** The variable with which a node names the row counts that are out of date on the leader's connection. */
+    public static final String COUNTS_VARIABLE = "shareddb_lost_counts";
+
     private final Set<StateKind> values = EnumSet.noneOf(StateKind.class);
     private @Nullable StateKind fatal;
     private boolean transactionLost;
