@@ -25,6 +25,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     private boolean connected = true;
     private boolean alive = true;
     private long resumeNanos;
+    double clockRate = 1;
 
     /**
      * Creates a transport.
@@ -133,7 +134,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
 
     @Override
     public void schedule(Runnable task, Duration delay) {
-        time.after(delay.toNanos(), () -> run(task));
+        time.after((long) Math.ceil(delay.toNanos() / clockRate), () -> run(task));
     }
 
     @Override
@@ -143,6 +144,6 @@ public final class SimulatedTransport implements LogTransport, LogThread {
 
     @Override
     public long nanoTime() {
-        return time.nanos();
+        return (long) (time.nanos() * clockRate);
     }
 }

@@ -36,6 +36,7 @@ final class ReadGate {
     private final AppliedWatermark watermark;
     private final EventLoop loop;
     private final Runnable onStepDone;
+    Optional<CompletableFuture<Long>> leased = Optional.empty();
 
     /**
      * Creates a gate for one session.
@@ -61,7 +62,14 @@ final class ReadGate {
         if (!execution.request().readsRows() || execution.readIndexKnown() || state.inTransaction()) {
             return false;
         }
-        return (!peer && consistency(execution, state) == Consistency.STRONG)
+        leased = !peer && consistency(execution, state) == Consistency.LEASE
+                ? session.cluster().history().leasedSeq()
+                : Optional.empty();
+        if (leased.isPresent() && leased.get().isDone()) {
+            execution.readIndexKnown(leased.get().join());
+            return false;
+        }
+        return (!peer && consistency(execution, state).compareTo(Consistency.LEASE) >= 0)
                 || (isLeader && !session.cluster().leadsWith(requiredSeq(execution, state)));
     }
 
@@ -72,7 +80,11 @@ final class ReadGate {
     private long requiredSeq(Execution execution, SessionState state) {
         return switch (consistency(execution, state)) {
             case EVENTUAL -> execution.minSeq();
-            case SESSION, STRONG -> Math.max(state.position().minSeq(), execution.minSeq());
+            case KNOWN -> {
+                execution.requireAcknowledgedSeq(session.cluster().history().committedSeq());
+                yield Math.max(state.position().minSeq(), execution.minSeq());
+            }
+            case SESSION, LEASE, STRONG -> Math.max(state.position().minSeq(), execution.minSeq());
             case NODE -> {
                 execution.requireAcknowledgedSeq(watermark.seenSeq());
                 yield Math.max(state.position().minSeq(), execution.minSeq());
@@ -109,9 +121,7 @@ final class ReadGate {
                 },
                 session.config().timeouts().ownWriteWait().toMillis() + 1,
                 TimeUnit.MILLISECONDS);
-        session.cluster()
-                .history()
-                .readIndex()
+        (leased.isPresent() ? leased.get() : session.cluster().history().readIndex())
                 .whenComplete((seq, failure) -> loop.execute(() -> {
                     if (completed.compareAndSet(false, true)) {
                         waitTimeout.cancel(false);
