@@ -1,7 +1,5 @@
 package io.shareddb.proxy;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -46,9 +44,4 @@ public interface CommittedHistory {
      * is not the leader or cannot reach a quorum. It completes on any thread.
      */
     CompletionStage<Long> readIndex();
-
-    /** Returns the read index without any message, or empty if this node has no lease yet. */
-    default Optional<CompletableFuture<Long>> leasedSeq() {
-        return Optional.empty();
-    }
 }

@@ -28,9 +28,6 @@ sealed interface InboundMessage {
     /** A follower's request to receive entries and commit indexes as promptly as its readers need them. */
     record Expedite(ReadDemand demand) implements InboundMessage {}
 
-    /** A request for a read lease, or with a positive {@code floor} its grant. The time is on the holder's clock. */
-    record Lease(long startNanos, long floor) implements InboundMessage {}
-
     /** A request for committed entries from segment files. */
     record FetchRequest(long requestId, long fromIndex, long toIndex) implements InboundMessage {}
 

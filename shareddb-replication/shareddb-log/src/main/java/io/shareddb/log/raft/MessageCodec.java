@@ -70,7 +70,6 @@ final class MessageCodec {
     private static final int FETCH_REQUEST = 10;
     private static final int FETCH_RESPONSE = 11;
     private static final int EXPEDITE = 12;
-    private static final int LEASE = 13;
 
     private static final int ENTRY_HEADER_BYTES = 9;
 
@@ -118,10 +117,6 @@ final class MessageCodec {
         } else {
             throw new IllegalArgumentException("unsupported message type: " + message.getClass());
         }
-    }
-
-    void writeLease(ByteBuf out, InboundMessage.Lease lease) {
-        out.writeByte(LEASE).writeLong(lease.startNanos()).writeLong(lease.floor());
     }
 
     void writeExpedite(ByteBuf out, ReadDemand demand) {
@@ -249,7 +244,6 @@ final class MessageCodec {
                 new InboundMessage.FetchRequest(
                         readNonNegativeLong(in), readNonNegativeLong(in), readNonNegativeLong(in));
             case FETCH_RESPONSE -> readFetchResponse(in);
-            case LEASE -> new InboundMessage.Lease(in.readLong(), in.readLong());
             case EXPEDITE -> new InboundMessage.Expedite(in.readBoolean() ? ReadDemand.WAITING : ReadDemand.READING);
             default -> throw new IllegalArgumentException("message type " + type + " (expected: 1 to 12)");
         };

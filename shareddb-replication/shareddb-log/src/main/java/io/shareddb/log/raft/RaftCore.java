@@ -96,7 +96,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private final Outbox outbox;
     private final Replicator replicator;
     private final ReadBarriers barriers;
-    final ReadLeases leases;
     private final FetchServer fetchServer;
     private final RaftNodeImpl node;
     private final AppendResponseFilter responseFilter;
@@ -176,14 +175,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 listener::onReseedRequired);
         this.elections = new Elections(node, clock, transport, dependencies.random(), this::isStopped, this::afterTask);
         this.barriers = new ReadBarriers(transport.thread(), this::query);
-        this.leases = new ReadLeases(node, codec, transport, this::readBarrier, responseFilter::onSuccess, this::onLeaseEnd);
-    }
-
-    private void onLeaseEnd() {
-        if (!stopped) {
-            leases.release();
-            afterTask();
-        }
     }
 
     private CompletableFuture<Ordered<Object>> query() {
@@ -226,9 +217,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             replicator.onMismatch(mismatch.message());
         } else if (inbound instanceof InboundMessage.Expedite request) {
             replicator.onExpedite(new Endpoint(from), request.demand());
-        } else if (inbound instanceof InboundMessage.Lease lease) {
-            leases.onMessage(new Endpoint(from), lease);
-            replicator.onExpedite(new Endpoint(from), ReadDemand.WAITING);
         } else if (inbound instanceof InboundMessage.Behind behind) {
             onBehind(from, behind);
         } else if (inbound instanceof InboundMessage.FetchRequest fetch) {
@@ -260,7 +248,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             requestFilter.append(request);
         } else if (message instanceof AppendEntriesSuccessResponse response) {
             replicator.onSuccess(response);
-            leases.onSuccess(response);
+            responseFilter.onSuccess(response);
         } else if (message instanceof VoteRequest request) {
             // A node that knows no leader need not wait for a leader timeout before it votes.
             handle(elections.hasLeader() ? request : codec.withoutStickiness(request));
@@ -546,7 +534,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         long term = state.term();
         RaftEndpoint leaderEndpoint = state.leader();
         NodeId leader = leaderEndpoint == null ? null : Endpoint.id(leaderEndpoint);
-        boolean isLeader = leases.leads();
+        boolean isLeader = state.leaderState() != null;
         boolean sameLeader = Objects.equals(leader, publishedLeader);
         if (state.effectiveGroupMembers() != publishedMembers
                 || state.committedGroupMembers() != publishedCommittedMembers) {

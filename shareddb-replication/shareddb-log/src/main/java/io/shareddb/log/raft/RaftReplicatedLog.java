@@ -1,6 +1,5 @@
 package io.shareddb.log.raft;
 
-import java.util.OptionalLong;
 import io.shareddb.log.AppendException;
 import io.shareddb.log.AppendException.Reason;
 import io.shareddb.log.LogCorruptException;
@@ -266,13 +265,6 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     public CompletionStage<Long> readBarrier() {
         CompletableFuture<Long> barrier = new CompletableFuture<>();
         return submit(barrier, running -> running.readBarrier(barrier));
-    }
-
-    /** Returns a read index without any message, or empty if this node has no lease yet. */
-    public OptionalLong leasedIndex() {
-        return closed.get()
-                ? OptionalLong.empty()
-                : requireCore().leases.readIndex(Math.max(requireSegments().lastIndex(), publishedState.commitIndex()));
     }
 
     /** Runs {@code call} on the log thread, or fails {@code future} if the log is not open. */

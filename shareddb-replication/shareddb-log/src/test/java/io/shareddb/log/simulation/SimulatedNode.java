@@ -41,7 +41,6 @@ final class SimulatedNode implements LogListener {
     private boolean reseedRequired;
     private boolean removed;
     private boolean wasReset;
-    double clockRate = 1;
 
     SimulatedNode(
             NodeId id,
@@ -102,7 +101,6 @@ final class SimulatedNode implements LogListener {
         leadingTerm = 0;
         failed = false;
         reseedRequired = false;
-        started.clockRate = clockRate;
         transport = started;
         RaftReplicatedLog opened = new RaftReplicatedLog(settings, disk, started, Runnable::run, random);
         log = opened;
@@ -193,16 +191,6 @@ final class SimulatedNode implements LogListener {
 
     private static @Nullable Throwable cause(@Nullable Throwable failure) {
         return failure != null && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
-    /** Reads under a lease, also while the log thread is paused. */
-    void leasedRead() {
-        log().leasedIndex().ifPresent(index -> {
-            SimulationTest.LEASED_READS.increment();
-            SafetyChecker.check(
-                    index >= checker.lastIndex(),
-                    () -> "a lease on " + id + " gave " + index + " after entry " + checker.lastIndex());
-        });
     }
 
     void readBarrier() {

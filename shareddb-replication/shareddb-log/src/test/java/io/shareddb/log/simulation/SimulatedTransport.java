@@ -25,7 +25,6 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     private boolean connected = true;
     private boolean alive = true;
     private long resumeNanos;
-    double clockRate = 1;
 
     /**
      * Creates a transport.
@@ -134,7 +133,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
 
     @Override
     public void schedule(Runnable task, Duration delay) {
-        time.after((long) Math.ceil(delay.toNanos() / clockRate), () -> run(task));
+        time.after(delay.toNanos(), () -> run(task));
     }
 
     @Override
@@ -144,6 +143,6 @@ public final class SimulatedTransport implements LogTransport, LogThread {
 
     @Override
     public long nanoTime() {
-        return (long) (time.nanos() * clockRate);
+        return time.nanos();
     }
 }

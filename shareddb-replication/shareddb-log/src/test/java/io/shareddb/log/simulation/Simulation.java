@@ -64,7 +64,6 @@ final class Simulation {
                 Duration.ofMillis(100),
                 Duration.ofMillis(500));
         SimulatedNode node = new SimulatedNode(id, settings, network, time, random, checker);
-        node.clockRate = random.nextBoolean() ? 0.96 : 1.04;
         ids.add(id);
         nodes.add(node);
         return node;
@@ -100,7 +99,6 @@ final class Simulation {
     private void runUntil(long nanos) {
         while (time.step(nanos)) {
             handleNodeFailures();
-            nodes.stream().filter(SimulatedNode::isUp).forEach(SimulatedNode::leasedRead);
             if (changesMembership && random.nextInt(50) == 0) {
                 nodes.forEach(SimulatedNode::checkMembers);
             }

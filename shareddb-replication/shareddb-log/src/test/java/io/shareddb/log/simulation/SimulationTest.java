@@ -1,6 +1,5 @@
 package io.shareddb.log.simulation;
 
-import java.util.concurrent.atomic.LongAdder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.testing.Depth;
@@ -34,7 +33,6 @@ class SimulationTest {
     private static final long SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 500, 5_000, 100_000);
     private static final long SEED = Seed.of(1);
     private static final int MAX_FAILURES = 5;
-    static final LongAdder LEASED_READS = new LongAdder();
 
     @Test
     void invariantsHoldInEverySchedule() throws Exception {
@@ -63,7 +61,6 @@ class SimulationTest {
                                 + " -Dshareddb.test.seed=%s",
                         failures.keySet().stream().findFirst().orElse(SEED))
                 .isEmpty();
-        assertThat(LEASED_READS.sum()).isGreaterThan(100 * SCHEDULES);
         assertThat(acknowledged).hasValueGreaterThan(SCHEDULES); // Verify that the simulations made progress.
         assertThat(changes).hasValueGreaterThanOrEqualTo(SCHEDULES / 10); // A schedule has about 2.5 on average.
     }

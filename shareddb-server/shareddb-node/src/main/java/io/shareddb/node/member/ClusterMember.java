@@ -1,6 +1,5 @@
 package io.shareddb.node.member;
 
-import java.util.OptionalLong;
 import io.shareddb.api.admin.check.CheckedEngine;
 import io.shareddb.api.admin.check.PendingDdlChecks;
 import io.shareddb.api.peer.HttpPeerClient;
@@ -716,16 +715,6 @@ public final class ClusterMember implements AutoCloseable {
     public CompletionStage<Long> readBarrier() {
         return log.readBarrier().thenCompose(history::whenApplied).thenApply(applied -> history.committed()
                 .seq());
-    }
-
-    /** Returns the result of {@link #readBarrier} without any message, or empty if this node has no lease yet. */
-    public Optional<CompletableFuture<Long>> leasedSeq() {
-        OptionalLong index = log.leasedIndex();
-        return index.isEmpty()
-                ? Optional.empty()
-                : Optional.of(history.whenApplied(role.view().writable() ? 0 : index.getAsLong())
-                        .toCompletableFuture()
-                        .thenApply(applied -> history.committed().seq()));
     }
 
     /** Returns the current fence. The stage fails unless this node accepts writes and has a quorum. */

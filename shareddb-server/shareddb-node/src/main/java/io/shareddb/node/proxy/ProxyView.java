@@ -325,11 +325,6 @@ public final class ProxyView implements ProxyHost {
         }
 
         @Override
-        public Optional<CompletableFuture<Long>> leasedSeq() {
-            return member.get().flatMap(ClusterMember::leasedSeq);
-        }
-
-        @Override
         public CompletionStage<Long> readIndex() {
             return member.call(ClusterMember::readBarrier);
         }

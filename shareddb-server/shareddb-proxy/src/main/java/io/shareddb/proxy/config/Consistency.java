@@ -14,10 +14,6 @@ public enum Consistency {
      * connections of a pool therefore behave as if they used one server.
      */
     NODE,
-    /** A read waits only for the commits that its node knows of. Every design for current reads costs at least this. */
-    KNOWN,
-    /** A read sees every commit, by means of a read lease. */
-    LEASE,
     /** A read sees everything that was committed anywhere before it started. */
     STRONG;
 

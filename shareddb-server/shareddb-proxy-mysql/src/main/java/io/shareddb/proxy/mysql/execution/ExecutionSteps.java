@@ -285,7 +285,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private void fetchReadIndex(RoleView view, Execution execution) {
         startTimer(execution);
         Backend writer = backends.get(ConnectionRole.WRITER);
-        if (view.writable() || readGate.leased.isPresent()) {
+        if (view.writable()) {
             stepPending = true;
             readGate.requestLocalReadIndex(execution);
         } else if (writer != null) {

@@ -36,7 +36,6 @@ final class ReadGate {
     private final AppliedWatermark watermark;
     private final EventLoop loop;
     private final Runnable onStepDone;
-    Optional<CompletableFuture<Long>> leased = Optional.empty();
 
     /**
      * Creates a gate for one session.
@@ -62,14 +61,7 @@ final class ReadGate {
         if (!execution.request().readsRows() || execution.readIndexKnown() || state.inTransaction()) {
             return false;
         }
-        leased = !peer && consistency(execution, state) == Consistency.LEASE
-                ? session.cluster().history().leasedSeq()
-                : Optional.empty();
-        if (leased.isPresent() && leased.get().isDone()) {
-            execution.readIndexKnown(leased.get().join());
-            return false;
-        }
-        return (!peer && consistency(execution, state).compareTo(Consistency.LEASE) >= 0)
+        return (!peer && consistency(execution, state) == Consistency.STRONG)
                 || (isLeader && !session.cluster().leadsWith(requiredSeq(execution, state)));
     }
 
@@ -80,11 +72,7 @@ final class ReadGate {
     private long requiredSeq(Execution execution, SessionState state) {
         return switch (consistency(execution, state)) {
             case EVENTUAL -> execution.minSeq();
-            case KNOWN -> {
-                execution.requireAcknowledgedSeq(session.cluster().history().committedSeq());
-                yield Math.max(state.position().minSeq(), execution.minSeq());
-            }
-            case SESSION, LEASE, STRONG -> Math.max(state.position().minSeq(), execution.minSeq());
+            case SESSION, STRONG -> Math.max(state.position().minSeq(), execution.minSeq());
             case NODE -> {
                 execution.requireAcknowledgedSeq(watermark.seenSeq());
                 yield Math.max(state.position().minSeq(), execution.minSeq());
@@ -121,7 +109,9 @@ final class ReadGate {
                 },
                 session.config().timeouts().ownWriteWait().toMillis() + 1,
                 TimeUnit.MILLISECONDS);
-        (leased.isPresent() ? leased.get() : session.cluster().history().readIndex())
+        session.cluster()
+                .history()
+                .readIndex()
                 .whenComplete((seq, failure) -> loop.execute(() -> {
                     if (completed.compareAndSet(false, true)) {
                         waitTimeout.cancel(false);

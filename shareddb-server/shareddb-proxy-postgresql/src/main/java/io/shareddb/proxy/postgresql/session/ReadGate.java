@@ -57,13 +57,12 @@ final class ReadGate {
             minSeq = Math.max(minSeq, statement.hint().minSeq());
         }
         this.consistency = strictest;
-        this.readIndex = consistency.compareTo(Consistency.LEASE) >= 0 && !session.isPeer() ? ReadIndex.NEEDED : ReadIndex.SETTLED;
+        this.readIndex = consistency == Consistency.STRONG && !session.isPeer() ? ReadIndex.NEEDED : ReadIndex.SETTLED;
         this.minSeq = Math.max(
                 minSeq,
                 switch (consistency) {
                     case EVENTUAL -> 0;
-                    case KNOWN -> node.host().history().committedSeq();
-                    case SESSION, LEASE, STRONG -> session.seenSeq();
+                    case SESSION, STRONG -> session.seenSeq();
                     case NODE -> Math.max(session.seenSeq(), node.progress().seenSeq());
                 });
     }
@@ -107,15 +106,8 @@ final class ReadGate {
             readIndex = ReadIndex.NEEDED;
             return Verdict.NO_LEADER;
         }
-        CompletableFuture<Long> leased = readIndex == ReadIndex.NEEDED && consistency == Consistency.LEASE
-                ? node.host().history().leasedSeq().orElse(null)
-                : null;
-        if (leased != null && leased.isDone()) {
-            readIndex = ReadIndex.SETTLED;
-            minSeq = Math.max(minSeq, leased.join());
-        }
         if (readIndex == ReadIndex.NEEDED) {
-            session.pump().await(leased != null ? leased : node.readIndex().fetch(), READ_INDEX_TIMEOUT, seq -> {
+            session.pump().await(node.readIndex().fetch(), READ_INDEX_TIMEOUT, seq -> {
                 readIndex = seq.isPresent() ? ReadIndex.SETTLED : ReadIndex.FAILED;
                 minSeq = Math.max(minSeq, seq.orElse(0L));
             });
