@@ -80,6 +80,14 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      */
     public record ServerStatement(long id, long typesVersion) {}
 
+    /** The progress of the commands that give a backend the state of its session. */
+    private enum Setup {
+        DONE,
+        /** The commands are in a preamble, and the leader has not answered yet. */
+        ASSUMED,
+        REFUSED
+    }
+
     private final Map<Long, ServerStatement> serverStatements = new HashMap<>(0);
     private final Route route;
     private final Channel channel;
@@ -91,6 +99,9 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     private Owner owner;
     private @Nullable Origin origin;
     private @Nullable ResponseStream response;
+    private @Nullable Preamble preamble;
+    private @Nullable String lastDefaults;
+    private Setup setup = Setup.DONE;
     private long variablesVersion;
     private String database = "";
     private Charset charset = StandardCharsets.UTF_8;
@@ -154,11 +165,44 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     public void transferTo(Owner newOwner) {
         owner = newOwner;
         channel.config().setAutoRead(true);
+        preamble = null;
+        setup = Setup.DONE;
         serverStatements.clear();
         diagnostics.clear();
         variablesVersion = 0;
         preparedSinceLastOk = false;
         settingsRestorePending = false;
+    }
+
+    /** Returns the commands that will precede the next one. The server must be the leader's proxy. */
+    public Preamble preamble() {
+        if (preamble == null) {
+            preamble = new Preamble(handshake.capabilities());
+        }
+        return preamble;
+    }
+
+    public boolean hasPreamble() {
+        return preamble != null;
+    }
+
+    /** Records that the session has not used this backend yet, and that the preamble completes its setup. */
+    public void assumeSetup() {
+        setup = Setup.ASSUMED;
+    }
+
+    /** Returns whether the leader has refused the first command, so that the session never had state here. */
+    public boolean isSetupRefused() {
+        return setup == Setup.REFUSED;
+    }
+
+    /** Returns the leader's last answer to the query for the login defaults, or null. */
+    public @Nullable String lastDefaults() {
+        return lastDefaults;
+    }
+
+    public void lastDefaults(@Nullable String answer) {
+        lastDefaults = answer;
     }
 
     /** Returns whether the backend is open and writable and has no command in progress. */
@@ -199,9 +243,12 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return handshake.greeting().serverVersion().contains("MariaDB");
     }
 
-    /** Keeps the values that a former leader has sent with {@link ProxyErrors#notLeader(String)}. */
+    /** Keeps the values of a {@link ProxyErrors#notLeader(String)}. Must be called before {@link #endResponse}. */
     public void onDismissed(ErrPacket notLeader) {
         handover = notLeader.message();
+        if (setup == Setup.ASSUMED) {
+            setup = Setup.REFUSED;
+        }
     }
 
     /** Returns the message of that error, or an empty string. */
@@ -289,6 +336,11 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     /** Sends a command or its first part, and feeds the response to {@code stream}. This method owns {@code packet}. */
     public void send(@Nullable ByteBuf packet, ResponseStream stream) {
         response = stream;
+        if (preamble != null) {
+            ByteBuf packets = preamble.packets();
+            preamble = null;
+            channel.write(packets, channel.voidPromise());
+        }
         if (packet != null) {
             channel.writeAndFlush(packet, channel.voidPromise());
         }
@@ -301,6 +353,9 @@ public final class Backend extends ChannelInboundHandlerAdapter {
 
     /** Ends the command, and resumes reading if a slow client paused the last part of the response. */
     public void endResponse() {
+        if (setup == Setup.ASSUMED) {
+            setup = Setup.DONE;
+        }
         response = null;
         channel.config().setAutoRead(true);
     }

@@ -167,6 +167,20 @@ public final class BackendPool implements Backend.Owner {
                         : closeOnError(backend, checkDatabase(backend, database)));
     }
 
+    /** Adds the commands of {@link #reset} to the preamble of a remote backend. Returns false if they are unknown. */
+    public boolean resetLater(Backend backend, SessionLogin login, boolean resetRestoresDefaultCharset) {
+        String setNames =
+                resetRestoresDefaultCharset && login.collation() != 0 ? setNamesByCollation.get(login.collation()) : "";
+        if (setNames == null) {
+            return false;
+        }
+        backend.preamble().addReset();
+        if (!setNames.isEmpty()) {
+            backend.preamble().addStatement(setNames);
+        }
+        return true;
+    }
+
     /**
      * Checks that the default database still exists. A remote proxy defers {@code USE} until the next
      * statement, so a remote backend is checked with a no-op statement.

@@ -233,11 +233,13 @@ public final class InternalQuery implements ResponseStream.Listener {
 
     @Override
     public boolean onError(ErrPacket error, boolean nothingForwarded) {
+        if (ProxyErrors.isNotLeader(error)) {
+            backend.onDismissed(error);
+        }
         backend.endResponse();
         packets.release();
         backend.spoilDiagnostics();
         if (ProxyErrors.isNotLeader(error)) {
-            backend.onDismissed(error);
             var unused = backend.channel().close();
         }
         resultFuture.complete(Result.of(error));

@@ -78,6 +78,8 @@ public final class ClientConnection {
     private boolean killed;
     private @Nullable ByteBuf held; // On the heap.
     private boolean heldPartSent;
+    private boolean muted;
+    private @Nullable ErrPacket mutedError;
 
     public ClientConnection(Channel channel, CommandStream commands, Listener listener) {
         this.channel = channel;
@@ -186,8 +188,24 @@ public final class ClientConnection {
 
     // Writing.
 
+    /** Drops the response to the current command, which is part of a peer's preamble. An error ends the session. */
+    public void mute() {
+        muted = true;
+    }
+
+    /** Records that the response to the current command contains {@code error}. */
+    public void onError(ErrPacket error) {
+        if (muted) {
+            mutedError = error;
+        }
+    }
+
     /** Queues packets of an engine's response. This method owns {@code packets}. */
     public void relay(ByteBuf packets) {
+        if (muted) {
+            packets.release();
+            return;
+        }
         ByteBuf earlier = held;
         if (earlier == null) {
             writer.write(packets);
@@ -231,6 +249,12 @@ public final class ClientConnection {
 
     /** Queues a packet of the proxy itself, which replaces any held response. */
     public void write(Payload payload, int sequenceId) {
+        if (muted) {
+            if (payload instanceof ErrPacket error) {
+                onError(error);
+            }
+            return;
+        }
         discardHeld();
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(sequenceId);
@@ -291,9 +315,14 @@ public final class ClientConnection {
         if (isClosed()) {
             return;
         }
-        if (killed || state == State.CLOSING) {
+        if (muted && killed) {
+            refuseAndClose(ProxyErrors.killed());
+        } else if (mutedError != null || (muted && state == State.CLOSING)) {
+            refuseAndClose(ProxyErrors.preambleFailed(mutedError == null ? ProxyErrors.shutdown() : mutedError));
+        } else if (killed || state == State.CLOSING) {
             close();
         } else {
+            muted = false;
             listener.commandAnswered();
         }
     }
@@ -360,6 +389,7 @@ public final class ClientConnection {
         if (failLogin(error)) {
             return;
         }
+        muted = false;
         if (peer || !ProxyErrors.isConnectionLost(error)) {
             write(error, sequenceId);
         }

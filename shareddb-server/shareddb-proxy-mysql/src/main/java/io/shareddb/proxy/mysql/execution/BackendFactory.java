@@ -14,6 +14,7 @@ import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.backend.Preamble;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
@@ -21,6 +22,7 @@ import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.state.LoginDefaults;
 import io.shareddb.proxy.mysql.state.LostState;
 import io.shareddb.proxy.mysql.state.SessionConnections;
+import io.shareddb.proxy.mysql.state.SessionSettings;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * the session tracking that the proxy needs, and makes reader connections read-only. Event loop only.
  */
 final class BackendFactory {
+    private static final int MAX_PREAMBLE_SETTINGS_BYTES = 8 << 10;
 
     /** Receives the result of a connection attempt. */
     interface Listener {
@@ -106,8 +109,10 @@ final class BackendFactory {
         pendingRoute = route;
         CommittedHistory history = session.cluster().history();
         long seq = role == ConnectionRole.READER && !view.writable() ? history.appliedSeq() : history.committedSeq();
+        // After a failed preamble, the next attempt takes one step at a time, and so handles each error.
+        boolean usesPreamble = role == ConnectionRole.WRITER && session.state().onWriterRequested() && !local;
         Attempt attempt =
-                new Attempt(++attemptCount, address, route, engine, leader, login, loginDatabase, initialSql, seq);
+                new Attempt(++attemptCount, address, route, engine, leader, login, loginDatabase, initialSql, seq, usesPreamble);
         pool.acquire(client.eventLoop(), address, route, login, loginDatabase)
                 .ifPresentOrElse(pooled -> reusePooled(pooled, attempt), () -> connect(attempt));
         return true;
@@ -120,6 +125,7 @@ final class BackendFactory {
      * @param database the database to select at login, or empty for none
      * @param initialSql a statement that a connection to the leader must execute first
      * @param seq the sequence number up to which the engine is known to have applied transactions
+     * @param usesPreamble whether the setup may travel with the first command
      */
     private record Attempt(
             long number,
@@ -130,9 +136,65 @@ final class BackendFactory {
             SessionLogin login,
             String database,
             Optional<String> initialSql,
-            long seq) {}
+            long seq,
+            boolean usesPreamble) {}
+
+    /**
+     * Takes a pooled connection to the leader without a round trip, if its last defaults suit the session. The leader
+     * checks that they still hold before it runs the first command. Returns false if the reset must be awaited.
+     */
+    private boolean reuseWithPreamble(Backend pooled, Attempt attempt) {
+        LoginDefaults wanted = session.state().loginDefaults();
+        String expected = pooled.lastDefaults();
+        if (wanted == null
+                || expected == null
+                || !wanted.autocommit()
+                || !wanted.matches(LoginDefaults.parse(versionOf(pooled), expected))) {
+            return false;
+        }
+        pooled.transferTo(owner);
+        if (!pool.resetLater(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset())) {
+            pooled.transferTo(pool);
+            return false;
+        }
+        pooled.preamble().addCheck(new Preamble.Check(LoginDefaults.query(versionOf(pooled)), expected));
+        pooled.assumeSetup();
+        pooled.charset(Collation.charset(attempt.login().collation()));
+        client.eventLoop().execute(() -> { // The listener must not run before open() returns.
+            if (isCancelled(attempt)) {
+                pooled.close();
+            } else if (!pooled.isOpen()) {
+                connect(attempt);
+            } else {
+                pendingRoute = null;
+                backends.add(pooled);
+                onReady(pooled, attempt);
+            }
+        });
+        return true;
+    }
+
+    /** Adds the session's settings to the preamble if possible, and reports the backend. */
+    private void onReady(Backend backend, Attempt attempt) {
+        SessionSettings settings = session.state().variables();
+        if (attempt.usesPreamble()
+                && settings.version() > 0
+                && settings.retainedBytes() <= MAX_PREAMBLE_SETTINGS_BYTES
+                && !session.state().isPinned()) {
+            settings.entriesAfter(0, true).forEach(entry -> backend.preamble().addStatement(entry.sql()));
+            backend.preamble().addStatement(Diagnostics.CLEARING_QUERY); // A setting may raise a warning.
+            backend.assumeSetup();
+            backend.mayListWarnings(false);
+            backend.variablesVersion(settings.version());
+            backend.charset(session.state().characterSet().closest());
+        }
+        listener.opened(backend);
+    }
 
     private void reusePooled(Backend pooled, Attempt attempt) {
+        if (attempt.usesPreamble() && attempt.initialSql().isEmpty() && reuseWithPreamble(pooled, attempt)) {
+            return;
+        }
         pool.reset(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset())
                 .thenAccept(usable -> {
                     if (isCancelled(attempt)) {
@@ -198,6 +260,7 @@ final class BackendFactory {
             LoginDefaults found = response.value()
                     .map(text -> LoginDefaults.parse(version, text))
                     .orElse(null);
+            backend.lastDefaults(backend.route().local() ? null : response.value().orElse(null));
             if (found != null && !reused && backend.route().local()) {
                 reaper.count(backend.channel(), found.maxConnections());
             }
@@ -286,7 +349,7 @@ final class BackendFactory {
         } else { // A session reads locally only while its autocommit is on.
             setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(versionOf(backend)) + " = 1");
         }
-        setUp(backend, setup);
+        setUp(backend, attempt, setup);
     }
 
     /** Returns the backend's own version, because the leader's engine differs from this node's during an upgrade. */
@@ -300,15 +363,15 @@ final class BackendFactory {
         listener.openFailed(backend.route().role(), backend.channel().remoteAddress(), new SqlException(error));
     }
 
-    private void setUp(Backend backend, Deque<String> statements) {
+    private void setUp(Backend backend, Attempt attempt, Deque<String> statements) {
         String next = statements.poll();
         if (next == null) {
-            listener.opened(backend);
+            onReady(backend, attempt);
             return;
         }
         InternalQuery.run(backend, next).thenAccept(response -> {
             if (response.error().isEmpty()) {
-                setUp(backend, statements);
+                setUp(backend, attempt, statements);
             } else {
                 onSetupFailed(backend, response);
             }

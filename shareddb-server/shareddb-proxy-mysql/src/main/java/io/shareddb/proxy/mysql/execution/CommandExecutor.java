@@ -280,7 +280,7 @@ public final class CommandExecutor implements Backend.Owner {
         tokens.release();
         continuity.reset();
         if (reusable) {
-            session.backends().releaseAllTo(shared.pool());
+            session.backends().releaseAllTo(shared.pool(), session.state().variables());
         } else {
             session.backends().closeAll();
         }
@@ -425,6 +425,7 @@ public final class CommandExecutor implements Backend.Owner {
         @Override
         public void failed(ErrPacket error) {
             tokens.onError(error);
+            client.onError(error);
         }
 
         @Override

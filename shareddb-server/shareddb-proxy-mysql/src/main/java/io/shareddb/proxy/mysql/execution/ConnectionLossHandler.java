@@ -250,7 +250,7 @@ final class ConnectionLossHandler {
     }
 
     private void removeBackend(Backend backend) {
-        if (backend.route().role() == ConnectionRole.WRITER && backends.contains(backend)) {
+        if (backend.route().role() == ConnectionRole.WRITER && backends.contains(backend) && !backend.isSetupRefused()) {
             engineLost |= session.isPeer();
             continuity.onWriterLost();
             session.state().onWriterLost(backend);

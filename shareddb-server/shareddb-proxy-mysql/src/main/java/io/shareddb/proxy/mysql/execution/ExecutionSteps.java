@@ -326,7 +326,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         if (!reading && state.isMultiplexable()) {
             session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
             backends.writer().ifPresent(state::onWriterLost);
-            backends.releaseAllTo(pool);
+            backends.releaseAllTo(pool, state.variables());
         }
     }
 

@@ -73,9 +73,12 @@ final class ForwardingPath extends BackendPath {
         @Override
         boolean interceptError(ErrPacket error, boolean nothingForwarded) {
             if (nothingForwarded && ProxyErrors.isNotLeader(error)) {
-                backend.endResponse();
                 backend.onDismissed(error);
+                backend.endResponse();
                 events.notExecuted(this);
+                if (error.equals(ProxyErrors.preambleFailed(ProxyErrors.interrupted()))) {
+                    active.fail(ProxyErrors.interrupted()); // KILL QUERY was meant for the command.
+                }
                 return true;
             }
             if (trace != null && error.equals(ProxyErrors.untraceable())) {

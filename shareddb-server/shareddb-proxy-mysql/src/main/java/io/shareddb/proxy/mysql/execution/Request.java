@@ -59,6 +59,15 @@ public sealed interface Request permits ClientCommand, Request.Login, Request.Pr
         return false;
     }
 
+    /** Returns whether the request can be sent again, without a loss of state, if its preamble fails. */
+    default boolean allowsPreamble() {
+        return this instanceof ClientCommand
+                && hasResponse()
+                && !large()
+                && requiredBackend() == null
+                && !statement().mayPin();
+    }
+
     /** Returns whether this request reads current table rows. */
     default boolean readsRows() {
         return statement().kind() == Statement.Kind.READ

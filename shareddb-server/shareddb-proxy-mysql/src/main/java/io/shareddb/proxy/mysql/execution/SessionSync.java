@@ -36,6 +36,11 @@ final class SessionSync {
         if (request.isContinuation()) {
             return false;
         }
+        if (backend.hasPreamble() && !request.allowsPreamble()) {
+            InternalQuery.ping(backend).thenAccept(response -> response.error()
+                    .ifPresentOrElse(error -> onStepFailed(backend, execution, response), listener::stepCompleted));
+            return true;
+        }
         SessionSettings settings = state.variables();
         boolean writer = backend.route().role() == ConnectionRole.WRITER;
         List<SessionSettings.Entry> missing = settings.entriesAfter(backend.variablesVersion(), writer);

@@ -18,6 +18,7 @@ import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.backend.Preamble;
 import io.shareddb.proxy.mysql.client.BinlogReaders;
 import io.shareddb.proxy.mysql.client.ClientConnection;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
@@ -41,6 +42,7 @@ import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -277,8 +279,32 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
                 }
                 changeUser.start();
             }
+            case Preamble.COMMAND, Preamble.CHECK -> executePreamble(command, packet);
             default -> run(parser.parse(command, packet));
         }
+    }
+
+    private void executePreamble(int command, ByteBuf packet) {
+        if (!session.isPeer()) {
+            run(parser.parse(command, packet));
+            return;
+        }
+        client.mute();
+        if (command == Preamble.COMMAND) {
+            execute(Preamble.unwrap(packet));
+            return;
+        }
+        Preamble.Check check;
+        try {
+            check = Preamble.Check.read(packet);
+        } finally {
+            packet.release();
+        }
+        run(new Plan.Ask(
+                check.sql(),
+                result -> result.value().equals(Optional.of(check.expected()))
+                        ? Plan.OK
+                        : Plan.reject(ProxyErrors.stateLost(StateKind.SETTING))));
     }
 
     private void run(Plan plan) {

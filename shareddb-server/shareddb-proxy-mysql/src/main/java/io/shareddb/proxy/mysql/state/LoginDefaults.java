@@ -96,6 +96,13 @@ public record LoginDefaults(List<String> variables, List<String> values) {
         return values.get(FACTS.size() + variables.indexOf(variable));
     }
 
+    /** Returns whether a connection that started with {@code other} has this account, and needs nothing restored. */
+    public boolean matches(LoginDefaults other) {
+        return account().equals(other.account())
+                && restoreRoles(other).isEmpty()
+                && restoreVariables(other).isEmpty();
+    }
+
     /** Returns the statement that activates these roles on a connection that started with {@code other}. */
     public Optional<String> restoreRoles(LoginDefaults other) {
         String roles = values.get(1); // MySQL quotes the names itself.

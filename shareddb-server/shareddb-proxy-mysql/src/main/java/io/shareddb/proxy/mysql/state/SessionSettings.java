@@ -178,7 +178,7 @@ public final class SessionSettings {
                 .toList();
     }
 
-    long retainedBytes() {
+    public long retainedBytes() {
         return retainedBytes;
     }
 

@@ -44,6 +44,7 @@ public final class SessionState {
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
     private boolean peerSetting;
+    private boolean writerRequested;
     private boolean insertIdUnknown;
     private boolean userVariablesUnknown;
     private boolean userVariablesLost; // Matters only once the connection is gone.
@@ -72,6 +73,13 @@ public final class SessionState {
         if (defaults.value("sql_auto_is_null").matches("1|ON")) {
             variables.addValue("sql_auto_is_null", Optional.of("1"), true);
         }
+    }
+
+    /** Records an attempt to open a connection to the leader, and returns whether it is the session's first. */
+    public boolean onWriterRequested() {
+        boolean first = !writerRequested;
+        writerRequested = true;
+        return first;
     }
 
     /** Returns whether the session must occupy one of its account's limited connections on the leader. */

@@ -201,6 +201,11 @@ public final class ProxyErrors {
                 NOT_LEADER, NOT_LEADER_SQL_STATE, "this node does not lead; nothing was executed" + handover);
     }
 
+    /** Returns the error for a command whose preamble has failed. A node treats it like {@link #notLeader(String)}. */
+    public static ErrPacket preambleFailed(ErrPacket cause) {
+        return new ErrPacket(NOT_LEADER, NOT_LEADER_SQL_STATE, "nothing was executed after error " + cause.number());
+    }
+
     public static boolean isNotLeader(ErrPacket error) {
         return error.number() == NOT_LEADER && NOT_LEADER_SQL_STATE.equals(error.sqlState());
     }
