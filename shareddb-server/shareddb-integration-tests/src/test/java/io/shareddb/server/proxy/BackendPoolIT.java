@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that successive clients reuse backend connections without sharing session state. */
 class BackendPoolIT {
@@ -97,6 +99,50 @@ class BackendPoolIT {
             assertThat(Long.parseLong(totalConnections()) - logins)
                     .as("logins, with %s and %s at the leader", reuseCount(proxy), reuseCount(leader))
                     .isLessThan(CLIENTS / 2);
+        }
+    }
+
+    /** Runs a session on the follower, and returns its number of exchanges with the leader. */
+    private int runSession(String... statements) throws SQLException {
+        int before = follower.cluster.exchanges();
+        try (Connection connection = follower.connect("&useLocalSessionState=true");
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+        awaitNoSessions(follower);
+        return follower.cluster.exchanges() - before;
+    }
+
+    @Test
+    void resetAndSettingsTravelWithTheFirstWrite() throws Exception {
+        runSession("SET default_week_format = 3", "INSERT INTO t (name) VALUES ('first')");
+
+        assertThat(runSession(
+                        "SET NAMES latin2",
+                        "INSERT INTO t (name) VALUES (CONCAT(@@character_set_client, @@default_week_format))"))
+                .isEqualTo(1);
+        assertThat(engine.queryValue("SELECT name FROM test.t ORDER BY id DESC LIMIT 1"))
+                .isEqualTo("latin20");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1 / 3", "@pinned := 1 / 3"})
+    void firstWriteRunsOnceWithTheDefaultsOfItsLogin(String value) throws Exception {
+        runSession("DELETE FROM t");
+        try (Connection connection = follower.connect("&useLocalSessionState=true");
+                Statement statement = connection.createStatement()) {
+            engine.execute("SET GLOBAL div_precision_increment = 1");
+            int streams = follower.cluster.openedStreams();
+
+            statement.execute("INSERT INTO t (name) VALUES (CONCAT(" + value + "))");
+
+            assertThat(follower.cluster.openedStreams()).isEqualTo(streams + 1);
+            assertThat(engine.queryValue("SELECT GROUP_CONCAT(name) FROM test.t"))
+                    .matches("0[.]3333+");
+        } finally {
+            engine.execute("SET GLOBAL div_precision_increment = DEFAULT");
         }
     }
 

@@ -1,6 +1,8 @@
 package io.shareddb.server.proxy;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.backup.RestoreFence;
@@ -66,6 +68,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     private final MemberAddress address =
             new MemberAddress(new NodeId(UUID.randomUUID().toString()));
     private final Map<NodeId, InetSocketAddress> routes = new ConcurrentHashMap<>();
+    private final AtomicInteger exchanges = new AtomicInteger();
     private final AtomicInteger openedStreams = new AtomicInteger();
     private final SharedPort clusterPort;
     private final MemberTunnels tunnels;
@@ -327,7 +330,36 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     @Override
     public Future<Channel> openStream(EventLoop loop, MemberAddress node) {
         openedStreams.incrementAndGet();
-        return tunnels.openStream(loop, node, ClientEndpoint.TUNNEL_SERVICE);
+        Future<Channel> stream = tunnels.openStream(loop, node, ClientEndpoint.TUNNEL_SERVICE);
+        return stream.addListener(done -> {
+            if (done.isSuccess()) {
+                stream.getNow().pipeline().addFirst(new ExchangeCounter());
+            }
+        });
+    }
+
+    /** Returns how often another node has answered a request of this one. */
+    int exchanges() {
+        return exchanges.get();
+    }
+
+    private final class ExchangeCounter extends ChannelDuplexHandler {
+        private boolean awaitsAnswer;
+
+        @Override
+        public void flush(ChannelHandlerContext ctx) {
+            awaitsAnswer = true;
+            ctx.flush();
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            if (awaitsAnswer) {
+                awaitsAnswer = false;
+                exchanges.incrementAndGet();
+            }
+            ctx.fireChannelRead(message);
+        }
     }
 
     int openedStreams() {

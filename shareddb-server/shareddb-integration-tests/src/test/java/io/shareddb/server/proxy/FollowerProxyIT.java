@@ -28,6 +28,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -1090,6 +1091,109 @@ class FollowerProxyIT {
 
             assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("was rolled back");
         }
+    }
+
+    /** Runs the statements, and returns their number of exchanges with the leader. */
+    private int exchanges(Statement statement, String... queries) throws SQLException {
+        int before = follower.cluster.exchanges();
+        for (String sql : queries) {
+            statement.execute(sql);
+        }
+        return follower.cluster.exchanges() - before;
+    }
+
+    private void deferBegin(Statement statement) throws SQLException {
+        exchanges(statement, "BEGIN", "COMMIT");
+        assertThat(exchanges(statement, "BEGIN")).isZero();
+    }
+
+    @Test
+    void repeatedBeginTravelsWithTheNextCommand() throws Exception {
+        try (Connection connection = follower.connect("&useServerPrepStmts=true&useLocalSessionState=true");
+                Statement statement = connection.createStatement();
+                var insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
+            deferBegin(statement);
+            assertThat(exchanges(statement, "INSERT INTO t (a) VALUES ('kept')", "COMMIT"))
+                    .isEqualTo(2);
+            assertThat(exchanges(statement, "BEGIN", "ROLLBACK")).isEqualTo(1);
+            for (String value : List.of("short", "long".repeat(1 << 19))) {
+                deferBegin(statement);
+                insert.setString(1, value);
+                insert.execute();
+                statement.execute("ROLLBACK");
+            }
+            deferBegin(statement);
+            assertThatThrownBy(() -> statement.execute("SET TRANSACTION READ ONLY"))
+                    .hasMessageContaining("transaction is in progress");
+        }
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
+                .isEqualTo("kept");
+    }
+
+    @Test
+    void deferredBeginHasTheAnswerOfTheEngine() throws Exception {
+        try (RawClient client = new RawClient(follower.port())) {
+            client.sendLogin(ProxyEngine.CLIENT, Capability.SESSION_TRACK);
+            client.expectPacket();
+            List<byte[]> answers = new ArrayList<>();
+            for (String sql : List.of("SET sql_mode = 'NO_BACKSLASH_ESCAPES'", "BEGIN", "COMMIT", "BEGIN")) {
+                client.send(0, ("\3" + sql).getBytes(StandardCharsets.UTF_8));
+                answers.add(client.expectPacket());
+            }
+            assertThat(answers.get(3)).isEqualTo(answers.get(1));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "BEGIN",
+                "LOCK TABLES t WRITE",
+                "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE",
+                "SET session_track_transaction_info = 'STATE'"
+            })
+    void beginWithOtherEffectsIsNotDeferred(String sql) throws Exception {
+        try (Connection connection = follower.connect("&useLocalSessionState=true");
+                Statement statement = connection.createStatement()) {
+            exchanges(statement, sql, "BEGIN", "COMMIT", "BEGIN", "COMMIT", sql);
+            assertThat(exchanges(statement, "BEGIN")).isPositive();
+        }
+    }
+
+    @Test
+    void deferredBeginSurvivesALeaderChange() throws Exception {
+        try (Connection connection = follower.connect("&useLocalSessionState=true");
+                Statement statement = connection.createStatement()) {
+            deferBegin(statement);
+            leader.cluster.becomeLeader(2);
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
+            exchanges(statement, "INSERT INTO t (a) VALUES ('x')", "ROLLBACK");
+        }
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void statementDoesNotRunWithoutItsDeferredBegin(boolean killed) throws Exception {
+        try (Connection connection = follower.connect("&useLocalSessionState=true");
+                Statement statement = connection.createStatement()) {
+            deferBegin(statement);
+            leader.cluster.beginSwitchover();
+            CompletableFuture<Integer> insert = insertAsync(statement, "x");
+            TestProxy.eventually(() -> leader.proxy.metrics().waitingForLeader.sum() > 0);
+            if (killed) {
+                var monitor = leader.proxy.monitor();
+                long id = monitor.all().toCompletableFuture().join().get(0).id();
+                assertThat(monitor.kill(id, true).toCompletableFuture().join()).isEmpty();
+                assertThatThrownBy(insert::join).hasMessageContaining("interrupted");
+            }
+            leader.cluster.becomeLeader(2);
+            assertThat((killed ? insertAsync(statement, "x") : insert).join()).isEqualTo(1);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("1");
+            statement.execute("ROLLBACK");
+        }
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
     }
 
     @Test

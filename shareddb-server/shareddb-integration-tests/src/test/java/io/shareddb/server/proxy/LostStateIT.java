@@ -171,6 +171,21 @@ class LostStateIT {
         }
     }
 
+    @Test
+    void switchoverThatRefusesADeferredBeginKeepsTheInsertId() throws Exception {
+        try (Connection connection = follower.connect()) {
+            run(connection, "BEGIN", "INSERT INTO orders VALUES ()", "COMMIT", "BEGIN");
+            FutureTask<String> same = new FutureTask<>(
+                    () -> ProxyEngine.queryValue(connection, "SELECT MAX(id) = LAST_INSERT_ID() FROM orders"));
+            leader.cluster.beginSwitchover();
+            new Thread(same).start();
+            TestProxy.eventually(() -> leader.proxy.metrics().waitingForLeader.sum() > 0);
+            switchOver(2);
+
+            assertThat(same.get()).isEqualTo("1");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"SET @a = REPEAT('x', 5000)", "SET @a = 1, @`b c` = 2", "GET DIAGNOSTICS @b = NUMBER"})
     void switchoverEndsASessionWhoseUserVariablesCannotMove(String sql) throws Exception {

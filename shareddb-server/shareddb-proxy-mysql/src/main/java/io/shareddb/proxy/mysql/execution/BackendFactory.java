@@ -111,8 +111,8 @@ final class BackendFactory {
         long seq = role == ConnectionRole.READER && !view.writable() ? history.appliedSeq() : history.committedSeq();
         // After a failed preamble, the next attempt takes one step at a time, and so handles each error.
         boolean usesPreamble = role == ConnectionRole.WRITER && session.state().onWriterRequested() && !local;
-        Attempt attempt =
-                new Attempt(++attemptCount, address, route, engine, leader, login, loginDatabase, initialSql, seq, usesPreamble);
+        Attempt attempt = new Attempt(
+                ++attemptCount, address, route, engine, leader, login, loginDatabase, initialSql, seq, usesPreamble);
         pool.acquire(client.eventLoop(), address, route, login, loginDatabase)
                 .ifPresentOrElse(pooled -> reusePooled(pooled, attempt), () -> connect(attempt));
         return true;
@@ -160,17 +160,19 @@ final class BackendFactory {
         pooled.preamble().addCheck(new Preamble.Check(LoginDefaults.query(versionOf(pooled)), expected));
         pooled.assumeSetup();
         pooled.charset(Collation.charset(attempt.login().collation()));
-        client.eventLoop().execute(() -> { // The listener must not run before open() returns.
-            if (isCancelled(attempt)) {
-                pooled.close();
-            } else if (!pooled.isOpen()) {
-                connect(attempt);
-            } else {
-                pendingRoute = null;
-                backends.add(pooled);
-                onReady(pooled, attempt);
-            }
-        });
+        client.eventLoop()
+                .execute(
+                        () -> { // The listener must not run before open() returns.
+                            if (isCancelled(attempt)) {
+                                pooled.close();
+                            } else if (!pooled.isOpen()) {
+                                connect(attempt);
+                            } else {
+                                pendingRoute = null;
+                                backends.add(pooled);
+                                onReady(pooled, attempt);
+                            }
+                        });
         return true;
     }
 
@@ -182,7 +184,7 @@ final class BackendFactory {
                 && settings.retainedBytes() <= MAX_PREAMBLE_SETTINGS_BYTES
                 && !session.state().isPinned()) {
             settings.entriesAfter(0, true).forEach(entry -> backend.preamble().addStatement(entry.sql()));
-            backend.preamble().addStatement(Diagnostics.CLEARING_QUERY); // A setting may raise a warning.
+            backend.preamble().addStatement("SELECT 1 FROM (SELECT 1) t"); // Clears the warnings of the settings.
             backend.assumeSetup();
             backend.mayListWarnings(false);
             backend.variablesVersion(settings.version());
@@ -260,7 +262,8 @@ final class BackendFactory {
             LoginDefaults found = response.value()
                     .map(text -> LoginDefaults.parse(version, text))
                     .orElse(null);
-            backend.lastDefaults(backend.route().local() ? null : response.value().orElse(null));
+            backend.lastDefaults(
+                    backend.route().local() ? null : response.value().orElse(null));
             if (found != null && !reused && backend.route().local()) {
                 reaper.count(backend.channel(), found.maxConnections());
             }

@@ -93,7 +93,7 @@ abstract class BackendPath {
                         backend.channel().alloc(),
                         trace.sql(),
                         backend.handshake().capabilities());
-        backend.send(packet, response.stream());
+        response.send(packet);
         if (request.large()) {
             active.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::streamLargeCommand);
         }

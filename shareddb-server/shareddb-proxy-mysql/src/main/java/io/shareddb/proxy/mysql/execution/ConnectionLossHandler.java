@@ -135,6 +135,7 @@ final class ConnectionLossHandler {
     void rollBack(Execution execution) {
         execution.suspend();
         continuity.reset();
+        session.state().abandonDeferredBegin();
         if (session.state().inTransaction() || session.state().lost().transactionLost()) {
             backends.writer().ifPresent(this::onBackendLost);
         }
@@ -250,7 +251,9 @@ final class ConnectionLossHandler {
     }
 
     private void removeBackend(Backend backend) {
-        if (backend.route().role() == ConnectionRole.WRITER && backends.contains(backend) && !backend.isSetupRefused()) {
+        if (backend.route().role() == ConnectionRole.WRITER
+                && backends.contains(backend)
+                && !backend.isSetupRefused()) {
             engineLost |= session.isPeer();
             continuity.onWriterLost();
             session.state().onWriterLost(backend);
@@ -359,6 +362,9 @@ final class ConnectionLossHandler {
     /** Decides how to drain {@code backend}, which is connected to a former leader. */
     FailurePolicy.Drain drainPolicy(Backend backend) {
         ResponseListener response = active.inFlight();
+        if (response != null && response.carriesBegin()) {
+            return FailurePolicy.Drain.AWAIT_OUTCOME; // A switchover refuses the new transaction, which can then move.
+        }
         if (response == null || response.backend() != backend || response.isHeld() || response.trace() != null) {
             return FailurePolicy.Drain.CLOSE;
         }

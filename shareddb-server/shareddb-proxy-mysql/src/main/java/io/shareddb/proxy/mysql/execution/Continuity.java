@@ -16,10 +16,12 @@ import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
+import io.shareddb.proxy.mysql.state.DeferredBegin;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.stats.Obstacle;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,11 @@ final class Continuity {
             proveReadOnly(request, backend, step);
             return true;
         }
+        DeferredBegin begin = session.state().deferredBegin();
+        if (begin.isPending() && !(begin.isPendingOn(backend) && request.allowsPreamble())) {
+            sendBegin(begin, backend, step);
+            return true;
+        }
         if (!isReplayDue()) {
             return wrapper.begin(execution, request, backend, step);
         }
@@ -85,6 +92,23 @@ final class Continuity {
             step.stepCompleted();
         });
         return true;
+    }
+
+    /** Opens the client's transaction in a round trip of its own. */
+    private void sendBegin(DeferredBegin begin, Backend backend, Execution.StepListener step) {
+        Set<StateKind> diagnostics = Set.copyOf(backend.diagnostics()); // They already reflect the client's BEGIN.
+        InternalQuery.run(backend, DeferredBegin.SQL).thenAccept(result -> {
+            if (result.isLost()) {
+                backend.channel().close().addListener(closed -> step.stepCompleted());
+            } else if (result.error().isPresent()) {
+                step.stepFailed(result.error().get());
+            } else {
+                begin.clear();
+                journal.noteGeneration();
+                backend.diagnostics().addAll(diagnostics);
+                step.stepCompleted();
+            }
+        });
     }
 
     /** Returns whether the lost transaction is replayed as soon as the session has a connection to the leader. */

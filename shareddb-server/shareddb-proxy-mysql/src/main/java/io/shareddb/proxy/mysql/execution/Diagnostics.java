@@ -45,7 +45,7 @@ public final class Diagnostics {
             TextRow.of("Warning", "1105", "The warnings of the previous statement are no longer available");
 
     /** MariaDB clears the list only for a statement with a table. A derived table needs no privilege. */
-    static final String CLEARING_QUERY = "DO (SELECT 1 FROM (SELECT 1) t)";
+    private static final String CLEARING_QUERY = "DO (SELECT 1 FROM (SELECT 1) t)";
 
     private Diagnostics() {}
 

@@ -1,15 +1,21 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.util.ReferenceCountUtil;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.protocol.wire.PayloadEncoder;
+import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
+import io.shareddb.proxy.mysql.state.DeferredBegin;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +55,45 @@ final class ForwardingPath extends BackendPath {
     /** Follows a response of the leader's proxy, and handles the errors that only proxies exchange. */
     private final class ForwardedResponseListener extends ResponseListener {
         private final @Nullable TracedCommit trace;
+        private final DeferredBegin begin;
+        private final boolean isPlainBegin;
+        private final boolean carriesBegin;
 
         ForwardedResponseListener(
                 Execution execution, ClientCommand request, Backend backend, @Nullable TracedCommit trace) {
             super(ForwardingPath.this.session, ForwardingPath.this.events, execution, request, backend);
             this.trace = trace;
+            this.begin = session.state().deferredBegin();
+            this.carriesBegin = begin.isPending();
+            this.isPlainBegin = request.statement().kind() == Statement.Kind.BEGIN
+                    && request.command() == CommandCode.QUERY
+                    && request.allowsPreamble()
+                    && !backend.mayRestoreSettings()
+                    && DeferredBegin.isPlain(request.text(), session.state());
+        }
+
+        @Override
+        void send(@Nullable ByteBuf packet) {
+            OkPacket known = isPlainBegin ? begin.knownAnswer(request.text()) : null;
+            if (known != null) { // The journal and the statistics treat this answer like the leader's.
+                ReferenceCountUtil.release(packet);
+                begin.defer(backend);
+                SequenceCounter sequence = new SequenceCounter();
+                sequence.set(1);
+                stream().feed(PayloadEncoder.frame(backend.channel().alloc(), known, sequence));
+                return;
+            }
+            if (carriesBegin) {
+                begin.clear();
+                backend.preamble().addStatement(DeferredBegin.SQL);
+                backend.applySessionChanges(List.of());
+            }
+            super.send(packet);
+        }
+
+        @Override
+        boolean carriesBegin() {
+            return carriesBegin;
         }
 
         @Override
@@ -64,6 +104,9 @@ final class ForwardingPath extends BackendPath {
 
         @Override
         boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq) {
+            if (isPlainBegin) {
+                begin.onAnswered(request.text(), ok);
+            }
             if (gtid != null) {
                 recordCommit(gtid, seq);
             }
@@ -75,6 +118,9 @@ final class ForwardingPath extends BackendPath {
             if (nothingForwarded && ProxyErrors.isNotLeader(error)) {
                 backend.onDismissed(error);
                 backend.endResponse();
+                if (carriesBegin) {
+                    begin.defer(backend);
+                }
                 events.notExecuted(this);
                 if (error.equals(ProxyErrors.preambleFailed(ProxyErrors.interrupted()))) {
                     active.fail(ProxyErrors.interrupted()); // KILL QUERY was meant for the command.

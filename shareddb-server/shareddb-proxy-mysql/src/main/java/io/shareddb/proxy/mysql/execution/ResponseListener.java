@@ -146,6 +146,16 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         return null;
     }
 
+    /** Sends the command, or its first part. This method owns {@code packet}. */
+    void send(@Nullable ByteBuf packet) {
+        backend.send(packet, stream);
+    }
+
+    /** Returns whether the command was sent together with the {@code BEGIN} of its transaction. */
+    boolean carriesBegin() {
+        return false;
+    }
+
     /** Starts to compute the digest of this response. */
     void startDigest() {
         digest = new ResponseDigest(stream);

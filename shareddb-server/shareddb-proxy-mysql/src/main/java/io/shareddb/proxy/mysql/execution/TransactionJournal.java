@@ -53,7 +53,7 @@ final class TransactionJournal {
         return generation;
     }
 
-    private void noteGeneration() {
+    void noteGeneration() {
         if (journal.isComplete()) {
             generation = session.cluster()
                     .transactions()

@@ -34,6 +34,7 @@ public final class SessionState {
     private final ProgramState programs = new ProgramState();
     private final TransactionState transaction = new TransactionState();
     private final Pins pins = new Pins(variables);
+    private final DeferredBegin deferredBegin = new DeferredBegin(variables);
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
     private final DeferredReads deferred = new DeferredReads();
@@ -253,6 +254,19 @@ public final class SessionState {
         return quotedReads;
     }
 
+    public DeferredBegin deferredBegin() {
+        return deferredBegin;
+    }
+
+    /** Ends a transaction that no engine has opened, as if it had been lost with its connection. */
+    public void abandonDeferredBegin() {
+        if (deferredBegin.isPending()) {
+            deferredBegin.clear();
+            lost.add(StateKind.TRANSACTION);
+            transaction.onTransactionEnded();
+        }
+    }
+
     public DeferredReads deferred() {
         return deferred;
     }
@@ -397,14 +411,16 @@ public final class SessionState {
         if (variables.overflowed() || variables.autoIsNull()) {
             lost.add(StateKind.SETTING);
         }
-        if (inTransaction()) {
+        if (inTransaction() && !deferredBegin.isPending()) {
             lost.add(StateKind.TRANSACTION);
         }
         if (writer.isMariaDb() && lastRole != null) { // A column's default can use a sequence, without any sign.
             lost.add(StateKind.SEQUENCE_VALUE);
             lost.add(StateKind.LAST_GTID);
         }
-        transaction.onTransactionEnded();
+        if (!deferredBegin.isPending()) {
+            transaction.onTransactionEnded();
+        }
     }
 
     @Nullable

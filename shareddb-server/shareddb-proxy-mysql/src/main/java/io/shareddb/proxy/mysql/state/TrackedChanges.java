@@ -45,6 +45,11 @@ public final class TrackedChanges {
         return seq() || gtids || transactionState || variables.contains("last_gtid");
     }
 
+    /** Returns whether even the response to {@code BEGIN} may report a change to the client. */
+    boolean reportsState() {
+        return state || reportsCommits();
+    }
+
     public void seq(boolean enabled) {
         seq = enabled;
     }

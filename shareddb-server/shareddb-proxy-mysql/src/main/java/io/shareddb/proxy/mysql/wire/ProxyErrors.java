@@ -203,6 +203,9 @@ public final class ProxyErrors {
 
     /** Returns the error for a command whose preamble has failed. A node treats it like {@link #notLeader(String)}. */
     public static ErrPacket preambleFailed(ErrPacket cause) {
+        if (isNotLeader(cause)) {
+            return cause; // The message has the handover.
+        }
         return new ErrPacket(NOT_LEADER, NOT_LEADER_SQL_STATE, "nothing was executed after error " + cause.number());
     }
 
