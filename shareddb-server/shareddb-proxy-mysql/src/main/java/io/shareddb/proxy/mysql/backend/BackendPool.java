@@ -167,13 +167,13 @@ public final class BackendPool implements Backend.Owner {
                         : closeOnError(backend, checkDatabase(backend, database)));
     }
 
-    /** Adds the commands of {@link #reset} to the preamble of a remote backend. Returns false if they are unknown. */
-    public boolean resetLater(Backend backend, SessionLogin login, boolean resetRestoresDefaultCharset) {
-        String setNames =
-                resetRestoresDefaultCharset && login.collation() != 0 ? setNamesByCollation.get(login.collation()) : "";
+    /** Gives {@code owner} a remote backend whose preamble resets it. Returns false if {@link #reset} must run. */
+    public boolean resetLater(Backend backend, SessionLogin login, boolean resetsCharset, Backend.Owner owner) {
+        String setNames = resetsCharset && login.collation() != 0 ? setNamesByCollation.get(login.collation()) : "";
         if (setNames == null) {
             return false;
         }
+        backend.transferTo(owner);
         backend.preamble().addReset();
         if (!setNames.isEmpty()) {
             backend.preamble().addStatement(setNames);

@@ -25,16 +25,6 @@ public final class Preamble {
     private final ByteBuf packets = Unpooled.buffer();
     private final Capabilities capabilities;
 
-    /** A query that fails unless it returns {@code expected}. */
-    public record Check(String sql, String expected) {
-        /** Reads a packet with its header. {@code packet} stays the caller's. */
-        public static Check read(ByteBuf packet) {
-            String text = packet.skipBytes(Packets.HEADER_BYTES + 1).toString(StandardCharsets.UTF_8);
-            int end = text.indexOf(0);
-            return new Check(text.substring(0, end), text.substring(end + 1));
-        }
-    }
-
     Preamble(Capabilities capabilities) {
         this.capabilities = capabilities;
     }
@@ -56,8 +46,8 @@ public final class Preamble {
         query.release();
     }
 
-    public void addCheck(Check check) {
-        add(CHECK, (check.sql() + '\0' + check.expected()).getBytes(StandardCharsets.UTF_8));
+    public void addCheck(String sql, String expected) {
+        add(CHECK, (sql + '\0' + expected).getBytes(StandardCharsets.UTF_8));
     }
 
     private void add(int code, byte[] body) {

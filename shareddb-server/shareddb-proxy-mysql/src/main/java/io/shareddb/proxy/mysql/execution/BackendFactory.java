@@ -90,7 +90,7 @@ final class BackendFactory {
     }
 
     /**
-     * Starts to open a backend.
+     * Starts to open a backend. The listener may run before this method returns.
      *
      * @param database the database to select at login if possible, or empty for none
      * @param initialSql a statement that a connection to the leader must execute first
@@ -149,30 +149,16 @@ final class BackendFactory {
         if (wanted == null
                 || expected == null
                 || !wanted.autocommit()
-                || !wanted.matches(LoginDefaults.parse(versionOf(pooled), expected))) {
+                || !wanted.matches(LoginDefaults.parse(versionOf(pooled), expected))
+                || !pool.resetLater(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset(), owner)) {
             return false;
         }
-        pooled.transferTo(owner);
-        if (!pool.resetLater(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset())) {
-            pooled.transferTo(pool);
-            return false;
-        }
-        pooled.preamble().addCheck(new Preamble.Check(LoginDefaults.query(versionOf(pooled)), expected));
+        pooled.preamble().addCheck(LoginDefaults.query(versionOf(pooled)), expected);
         pooled.assumeSetup();
         pooled.charset(Collation.charset(attempt.login().collation()));
-        client.eventLoop()
-                .execute(
-                        () -> { // The listener must not run before open() returns.
-                            if (isCancelled(attempt)) {
-                                pooled.close();
-                            } else if (!pooled.isOpen()) {
-                                connect(attempt);
-                            } else {
-                                pendingRoute = null;
-                                backends.add(pooled);
-                                onReady(pooled, attempt);
-                            }
-                        });
+        pendingRoute = null;
+        backends.add(pooled);
+        onReady(pooled, attempt);
         return true;
     }
 

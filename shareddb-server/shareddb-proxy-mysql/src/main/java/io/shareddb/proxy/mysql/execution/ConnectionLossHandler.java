@@ -362,7 +362,7 @@ final class ConnectionLossHandler {
     /** Decides how to drain {@code backend}, which is connected to a former leader. */
     FailurePolicy.Drain drainPolicy(Backend backend) {
         ResponseListener response = active.inFlight();
-        if (response != null && response.carriesBegin()) {
+        if (response != null && response.carriesBegin) {
             return FailurePolicy.Drain.AWAIT_OUTCOME; // A switchover refuses the new transaction, which can then move.
         }
         if (response == null || response.backend() != backend || response.isHeld() || response.trace() != null) {

@@ -374,13 +374,11 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         boolean skipDatabase =
                 // The default database may no longer exist.
                 request.statement().kind() == Kind.USE || execution.isDatabaseUnavailable();
-        stepPending = login.isPresent()
-                && backendFactory.open(
-                        role,
-                        view,
-                        login.get(),
-                        skipDatabase ? "" : variables.database(),
-                        variables.initialStatement());
+        String database = skipDatabase ? "" : variables.database();
+        stepPending = true;
+        if (login.isEmpty() || !backendFactory.open(role, view, login.get(), database, variables.initialStatement())) {
+            stepPending = false;
+        }
     }
 
     /** Closes backends that no longer match the role. A former leader may first respond to the command in flight. */

@@ -55,16 +55,13 @@ final class ForwardingPath extends BackendPath {
     /** Follows a response of the leader's proxy, and handles the errors that only proxies exchange. */
     private final class ForwardedResponseListener extends ResponseListener {
         private final @Nullable TracedCommit trace;
-        private final DeferredBegin begin;
+        private final DeferredBegin begin = session.state().deferredBegin();
         private final boolean isPlainBegin;
-        private final boolean carriesBegin;
 
         ForwardedResponseListener(
                 Execution execution, ClientCommand request, Backend backend, @Nullable TracedCommit trace) {
             super(ForwardingPath.this.session, ForwardingPath.this.events, execution, request, backend);
             this.trace = trace;
-            this.begin = session.state().deferredBegin();
-            this.carriesBegin = begin.isPending();
             this.isPlainBegin = request.statement().kind() == Statement.Kind.BEGIN
                     && request.command() == CommandCode.QUERY
                     && request.allowsPreamble()
@@ -89,11 +86,6 @@ final class ForwardingPath extends BackendPath {
                 backend.applySessionChanges(List.of());
             }
             super.send(packet);
-        }
-
-        @Override
-        boolean carriesBegin() {
-            return carriesBegin;
         }
 
         @Override

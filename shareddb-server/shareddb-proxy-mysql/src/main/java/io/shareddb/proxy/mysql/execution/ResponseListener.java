@@ -88,6 +88,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     final Events events;
     final ClientCommand request;
     final Backend backend;
+    final boolean carriesBegin; // The command travels with the BEGIN of its transaction.
     private final Execution execution;
     private final ResponseStream stream;
     private @Nullable Map<String, String> variables;
@@ -110,6 +111,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         this.execution = execution;
         this.request = request;
         this.backend = backend;
+        this.carriesBegin = session.state().deferredBegin().isPendingOn(backend);
         this.stream = new ResponseStream(
                 Objects.requireNonNullElse(request.responseType(), ResponseStream.ResponseType.RESULTS),
                 backend.handshake().capabilities(),
@@ -149,11 +151,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     /** Sends the command, or its first part. This method owns {@code packet}. */
     void send(@Nullable ByteBuf packet) {
         backend.send(packet, stream);
-    }
-
-    /** Returns whether the command was sent together with the {@code BEGIN} of its transaction. */
-    boolean carriesBegin() {
-        return false;
     }
 
     /** Starts to compute the digest of this response. */

@@ -42,7 +42,7 @@ import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import java.util.Optional;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -294,15 +294,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             execute(Preamble.unwrap(packet));
             return;
         }
-        Preamble.Check check;
-        try {
-            check = Preamble.Check.read(packet);
-        } finally {
-            packet.release();
-        }
+        String check = packet.skipBytes(HEADER_BYTES + 1).toString(StandardCharsets.UTF_8);
+        packet.release();
+        int end = check.indexOf(0);
         run(new Plan.Ask(
-                check.sql(),
-                result -> result.value().equals(Optional.of(check.expected()))
+                check.substring(0, end),
+                result -> check.substring(end + 1).equals(result.value().orElse(null))
                         ? Plan.OK
                         : Plan.reject(ProxyErrors.stateLost(StateKind.SETTING))));
     }
