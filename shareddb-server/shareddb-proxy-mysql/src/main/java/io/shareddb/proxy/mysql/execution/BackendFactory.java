@@ -14,7 +14,6 @@ import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
-import io.shareddb.proxy.mysql.backend.Preamble;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
