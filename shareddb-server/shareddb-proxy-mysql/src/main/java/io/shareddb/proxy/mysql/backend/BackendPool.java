@@ -167,6 +167,20 @@ public final class BackendPool implements Backend.Owner {
                         : closeOnError(backend, checkDatabase(backend, database)));
     }
 
+    /** Gives {@code owner} a remote backend whose preamble resets it. Returns false if {@link #reset} must run. */
+    public boolean resetLater(Backend backend, SessionLogin login, boolean resetsCharset, Backend.Owner owner) {
+        String setNames = resetsCharset && login.collation() != 0 ? setNamesByCollation.get(login.collation()) : "";
+        if (setNames == null) {
+            return false;
+        }
+        backend.transferTo(owner);
+        backend.preamble().addReset();
+        if (!setNames.isEmpty()) {
+            backend.preamble().addStatement(setNames);
+        }
+        return true;
+    }
+
     /**
      * Checks that the default database still exists. A remote proxy defers {@code USE} until the next
      * statement, so a remote backend is checked with a no-op statement.

@@ -34,6 +34,7 @@ public final class SessionState {
     private final ProgramState programs = new ProgramState();
     private final TransactionState transaction = new TransactionState();
     private final Pins pins = new Pins(variables);
+    private final DeferredBegin deferredBegin = new DeferredBegin(variables);
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
     private final DeferredReads deferred = new DeferredReads();
@@ -44,6 +45,7 @@ public final class SessionState {
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
     private boolean peerSetting;
+    private boolean writerRequested;
     private boolean insertIdUnknown;
     private boolean userVariablesUnknown;
     private boolean userVariablesLost; // Matters only once the connection is gone.
@@ -72,6 +74,13 @@ public final class SessionState {
         if (defaults.value("sql_auto_is_null").matches("1|ON")) {
             variables.addValue("sql_auto_is_null", Optional.of("1"), true);
         }
+    }
+
+    /** Records an attempt to open a connection to the leader, and returns whether it is the session's first. */
+    public boolean onWriterRequested() {
+        boolean first = !writerRequested;
+        writerRequested = true;
+        return first;
     }
 
     /** Returns whether the session must occupy one of its account's limited connections on the leader. */
@@ -245,6 +254,19 @@ public final class SessionState {
         return quotedReads;
     }
 
+    public DeferredBegin deferredBegin() {
+        return deferredBegin;
+    }
+
+    /** Ends a transaction that no engine has opened, as if it had been lost with its connection. */
+    public void abandonDeferredBegin() {
+        if (deferredBegin.isPending()) {
+            deferredBegin.clear();
+            lost.add(StateKind.TRANSACTION);
+            transaction.onTransactionEnded();
+        }
+    }
+
     public DeferredReads deferred() {
         return deferred;
     }
@@ -389,14 +411,16 @@ public final class SessionState {
         if (variables.overflowed() || variables.autoIsNull()) {
             lost.add(StateKind.SETTING);
         }
-        if (inTransaction()) {
+        if (inTransaction() && !deferredBegin.isPending()) {
             lost.add(StateKind.TRANSACTION);
         }
         if (writer.isMariaDb() && lastRole != null) { // A column's default can use a sequence, without any sign.
             lost.add(StateKind.SEQUENCE_VALUE);
             lost.add(StateKind.LAST_GTID);
         }
-        transaction.onTransactionEnded();
+        if (!deferredBegin.isPending()) {
+            transaction.onTransactionEnded();
+        }
     }
 
     @Nullable
