@@ -283,7 +283,7 @@ final class BackendFactory {
                 // MySQL's status flag shows autocommit as on until the variable changes.
                 setup.addAll(List.of("SET autocommit = 1", "SET autocommit = 0"));
             }
-        } else { // A session reads locally only while its autocommit is on.
+        } else { // Only a recorded setting turns a reader's autocommit off.
             setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(versionOf(backend)) + " = 1");
         }
         setUp(backend, setup);

@@ -80,7 +80,8 @@ abstract class BackendPath {
         session.state().beginStatement(request.statement(), session.metrics());
         ResponseListener response = newResponseListener(execution, request, backend);
         execution.markSent(response);
-        if (role == ConnectionRole.READER && request.isContinuation()) { // A transaction may have begun on the leader.
+        // The other backend may have the transaction.
+        if (role == ConnectionRole.READER ? request.isContinuation() : response.isBesideLocalTransaction()) {
             response.stream().replaceSessionFlags(session.state().lastStatus());
         }
         request.editRows(response.stream());

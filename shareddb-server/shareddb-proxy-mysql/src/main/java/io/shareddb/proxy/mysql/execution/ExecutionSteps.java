@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.transport.MemberAddress;
@@ -18,6 +19,7 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.replay.LocalTransactions;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.DeferredReads;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
@@ -66,6 +68,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private final BackendFactory backendFactory;
 
     private final ReadGate readGate;
+    private final AppliedWatermark watermark;
+    private final LocalTransactions local;
     private final SessionSync sessionSync;
     private @Nullable ScheduledFuture<?> retryTimer;
     private @Nullable Execution stepExecution; // The command whose step is in progress.
@@ -100,7 +104,9 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         this.idleReaper = idleReaper;
         this.backends = session.backends();
         this.loop = session.channel().eventLoop();
-        this.backendSelector = new BackendSelector(session);
+        this.watermark = watermark;
+        this.local = new LocalTransactions(session);
+        this.backendSelector = new BackendSelector(session, local);
         this.backendFactory = newBackendFactory.apply(this);
         this.readGate = new ReadGate(session, watermark, this::stepCompleted);
         this.sessionSync = new SessionSync(readGate, this);
@@ -134,9 +140,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             lossHandler.rollBack(execution); // A cursor or long data was lost with the backend.
             return;
         }
-        ConnectionRole role = requiredBackend == null
-                ? backendSelector.select(view, execution)
-                : requiredBackend.route().role();
+        ConnectionRole role = backendSelector.select(view, execution);
         DeferredReads deferred = session.state().deferred();
         if (!deferred.isEmpty()
                 && (role == null
@@ -157,7 +161,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             }
             return;
         }
-        if (readGate.needsReadIndex(execution, session.state(), view.writable(), session.isPeer())) {
+        if (session.state().local().needsCurrentData()
+                && readGate.needsReadIndex(execution, session.state(), view.writable(), session.isPeer())) {
             fetchReadIndex(view, execution);
             return;
         }
@@ -196,7 +201,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         stepPending = true;
         stepExecution = execution;
         execution.enterPhase(Execution.Phase.SYNCING);
-        if (sessionSync.startNextStep(backend, execution, session.state())) {
+        if (sessionSync.startNextStep(backend, execution, session.state()) || beginLocalStep(execution.request(), backend)) {
             return;
         }
         Request request = execution.request();
@@ -216,6 +221,25 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             endSteps(execution);
             completeLogin(backend);
         }
+    }
+
+    /** Starts the step that a read-only transaction needs before {@code request}. Returns false if there is none. */
+private boolean beginLocalStep(Request request, Backend backend) { if (request.isContinuation() || continuity.mayHaveWritten()) {
+            return false;
+        }
+        var toPrepare = request instanceof ClientCommand command ? command.statementToPrepare() : null;
+var step = local.prepare(backend, toPrepare == null ? request.statement() : toPrepare, watermark);
+        if (step != null) {
+            step.thenAccept(error -> error.ifPresentOrElse(this::stepFailed, this::stepCompleted));
+        }
+        return step != null;
+    }
+
+    /** Records the effect of a response on the local transaction, once the session has the current status flags. */
+    void onTracked(ResponseListener response) {
+        ClientCommand command = response.request();
+        boolean read = command.runsStatement() && command.readsRows();
+        local.onCompleted(response.backend(), command.statement(), response.failed(), read, response.accesses());
     }
 
     private void endSteps(Execution execution) {
@@ -402,7 +426,9 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                 }
             }
         });
-        if (!session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
+        // A local transaction outlives a promotion, but its locks must not delay a reseed.
+boolean keepsReader = session.state().local().isOpen() && view.state() != NodeState.RESEEDING;
+if (!keepsReader && !session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
             backends.closeStaleReader(view);
         }
     }

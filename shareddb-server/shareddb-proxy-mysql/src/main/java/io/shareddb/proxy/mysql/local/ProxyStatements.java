@@ -45,6 +45,7 @@ public final class ProxyStatements {
     private static final String MIN_SEQ = "shareddb_min_seq";
     private static final String TRACK_SEQ = "shareddb_track_seq";
     private static final String REPLAY = "shareddb_transaction_replay";
+    private static final String LOCAL = "shareddb_local_transactions";
     private static final String LAST_ENGINE = "shareddb_last_engine";
     private static final String SESSIONS = "sessions";
 
@@ -133,6 +134,7 @@ public final class ProxyStatements {
             case MIN_SEQ -> Optional.of(Long.toString(session.state().position().minSeq()));
             case TRACK_SEQ -> Optional.of(session.state().tracked().seq() ? "1" : "0");
             case REPLAY -> Optional.of(session.state().replaysTransactions(session.config()) ? "1" : "0");
+            case LOCAL -> Optional.of(session.state().localTransactions() ? "1" : "0");
             case LAST_ENGINE -> Optional.of(lastEngine());
             case ProgramState.CHANGED ->
                 Optional.of(Boolean.toString(session.state().programs().holdsState()));
@@ -189,6 +191,13 @@ public final class ProxyStatements {
                     return failure(ProxyErrors.wrongValue(REPLAY, assign.value(), "ON, OFF or DEFAULT"));
                 }
                 session.state().transactionReplay(assign.value().equalsIgnoreCase("DEFAULT") ? null : wanted.get());
+            }
+            case LOCAL -> {
+                Optional<Boolean> wanted = parseBoolean(assign.value());
+                if (wanted.isEmpty()) {
+                    return failure(ProxyErrors.wrongValue(LOCAL, assign.value(), "ON, OFF or DEFAULT"));
+                }
+                session.state().localTransactions(wanted.get() || assign.value().equalsIgnoreCase("DEFAULT"));
             }
             case LostState.VARIABLE -> {
                 if (!session.isPeer()) {

@@ -7,6 +7,7 @@ import io.shareddb.proxy.mysql.sql.KnownFunctions;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
+import io.shareddb.proxy.mysql.sql.TransactionUse;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -85,7 +86,9 @@ final class ProgramCatalog {
                     Set<String> names = isEmpty() ? Set.of() : UsedNames.allKeysIn(body);
                     if (query.equals(VIEWS)
                             ? !isPlainRead(body)
-                            : query.equals(ROUTINES) && KnownFunctions.contains(name.toUpperCase(Locale.ROOT))) {
+                            : query.equals(ROUTINES)
+                                    && (KnownFunctions.contains(name.toUpperCase(Locale.ROOT))
+                                            || (body.endsWith("#FUNCTION") && TransactionUse.mayNeedLeader(body)))) {
                         changed |= add(
                                 name,
                                 new Scope(database, false),
@@ -128,7 +131,7 @@ final class ProgramCatalog {
         return byName.isEmpty();
     }
 
-    /** Returns whether any view, or any function with the name of a built-in one, needs the leader. */
+    /** Returns whether any view or function needs the leader. */
     boolean affectsReads() {
         return affectsReads;
     }

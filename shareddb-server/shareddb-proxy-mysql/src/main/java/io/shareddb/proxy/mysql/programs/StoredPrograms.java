@@ -148,6 +148,13 @@ public final class StoredPrograms {
         return found;
     }
 
+    /** Returns whether the programs in {@code sql} are known to have no effects, and not to need the leader. */
+    public boolean arePlain(String sql, String database, boolean escapes) {
+        return !isStale()
+                && catalog.effects(UsedNames.of(sql, escapes).keys(), NameKey.of(database), false)
+                        .isEmpty();
+    }
+
     ProgramCatalog catalog() {
         return catalog;
     }

@@ -344,12 +344,14 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         }
         Runnable response = () -> client.reply(OkPacket.of(session.state().lastStatus()));
         SessionState state = session.state();
-        session.backends().all().stream()
+        CompletableFuture<?>[] pings = session.backends().all().stream()
                 .filter(backend -> state.deferred().needs(backend)
+                        || state.local().isOpen()
                         || (backend.route().role() == ConnectionRole.WRITER && state.isPinned()))
                 .filter(Backend::isIdle)
-                .findFirst()
-                .ifPresentOrElse(backend -> InternalQuery.ping(backend).thenRun(response), response);
+                .map(backend -> InternalQuery.ping(backend).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(pings).thenRun(response);
     }
 
     private void kill(KillStatement kill) {

@@ -33,6 +33,7 @@ public final class SessionState {
     private final TrackedChanges tracked = new TrackedChanges();
     private final ProgramState programs = new ProgramState();
     private final TransactionState transaction = new TransactionState();
+    private final LocalTransaction local = new LocalTransaction();
     private final Pins pins = new Pins(variables);
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
@@ -43,6 +44,7 @@ public final class SessionState {
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
+    private boolean localTransactions = true;
     private boolean peerSetting;
     private boolean insertIdUnknown;
     private boolean userVariablesUnknown;
@@ -119,7 +121,51 @@ public final class SessionState {
 
     /** Records the status flags of a response on the connection with the role {@code role}. */
     public void onResponse(ConnectionRole role, ServerStatus status) {
-        transaction.onResponse(role, status);
+        if (role == ConnectionRole.READER || !local.isOpen()) {
+            transaction.onResponse(role, status);
+        }
+    }
+
+    public LocalTransaction local() {
+        return local;
+    }
+
+    /** Forgets the local transaction, which has been rolled back. */
+    public void endLocalTransaction() {
+        local.restart(null);
+        transaction.onTransactionEnded();
+    }
+
+    /** Returns whether the session allows read-only transactions on a follower's engine. */
+    public boolean localTransactions() {
+        return localTransactions;
+    }
+
+    public void localTransactions(boolean allowed) {
+        localTransactions = allowed;
+    }
+
+    /** Returns whether the session's state allows a local transaction to begin. */
+    public boolean mayBeginLocally() {
+        return localTransactions
+                && !hasLeaderState()
+                && deferred.isEmpty()
+                && loginDefaults != null
+                && loginDefaults.autocommit()
+                && commitsPlainly()
+                && !mayExpireTransactions()
+                && (hasIsolation("REPEATABLE") || hasIsolation("COMMITTED"));
+    }
+
+    /** Returns whether the session's isolation level certainly has {@code word} in its name. */
+    public boolean hasIsolation(String word) {
+        String level = variables
+                .lastStatement(SessionSettings.ISOLATION)
+                .orElse(
+                        loginDefaults == null
+                                ? ""
+                                : loginDefaults.value(loginDefaults.variables().get(1)));
+        return !level.contains("UNCOMMITTED") && level.contains(word);
     }
 
     /** Returns the {@link System#nanoTime} at which the open transaction began. */
@@ -173,14 +219,17 @@ public final class SessionState {
         transactionReplay = enabled;
     }
 
-    /** Returns whether every statement must run on the connection to the leader. */
+    /** Returns whether every statement must run on the leader, unless it belongs to a local transaction. */
     public boolean isPinned() {
+        return hasLeaderState() || !transaction.isAutocommit() || local.isOpen();
+    }
+
+    private boolean hasLeaderState() {
         return !pins.isEmpty()
                 || programs.holdsState()
                 || variables.isNearlyFull()
                 || variables.autoIsNull()
-                || inTransaction()
-                || !transaction.isAutocommit();
+                || inTransaction();
     }
 
     /**
@@ -396,7 +445,9 @@ public final class SessionState {
             lost.add(StateKind.SEQUENCE_VALUE);
             lost.add(StateKind.LAST_GTID);
         }
-        transaction.onTransactionEnded();
+        if (!local.isOpen()) {
+            transaction.onTransactionEnded();
+        }
     }
 
     @Nullable

@@ -18,6 +18,10 @@ final class TransactionState {
             if (begins) {
                 transactionStartNanos = System.nanoTime();
             }
+        } else { // The connection to the leader gets the same autocommit mode before its next use.
+            writerStatus = status.has(StatusFlag.AUTOCOMMIT)
+                    ? writerStatus.with(StatusFlag.AUTOCOMMIT)
+                    : writerStatus.without(StatusFlag.AUTOCOMMIT);
         }
     }
 
@@ -37,7 +41,7 @@ final class TransactionState {
 
     void onTransactionEnded() {
         writerStatus = writerStatus.without(StatusFlag.IN_TRANSACTION);
-        lastStatus = lastStatus.without(StatusFlag.IN_TRANSACTION);
+        lastStatus = lastStatus.without(StatusFlag.IN_TRANSACTION).without(StatusFlag.IN_READ_ONLY_TRANSACTION);
     }
 
     boolean isAutocommit() {
