@@ -46,12 +46,12 @@ class BlockingReadsIT {
                 Connection prepared = follower.connect(name, "&useServerPrepStmts=true");
                 Connection abandoned = follower.connect(name);
                 Connection idle = follower.connect(name);
-Connection streaming = follower.connect(name);
+                Connection streaming = follower.connect(name);
                 Statement stream = streaming.createStatement()) {
             Jdbc.execute(text, "SET time_zone = '+05:00'");
             Jdbc.execute(idle, "START TRANSACTION READ ONLY");
-Jdbc.execute(idle, "SELECT id FROM t");
-List<Future<String>> repeated = List.of(LongReads.start(text), LongReads.start(prepared));
+            Jdbc.execute(idle, "SELECT id FROM t");
+            List<Future<String>> repeated = List.of(LongReads.start(text), LongReads.start(prepared));
             var unused = LongReads.start(abandoned);
             stream.setFetchSize(Integer.MIN_VALUE);
             ResultSet rows = stream.executeQuery("SELECT REPEAT('x', 100000), SLEEP(IF(id = 2, seconds, 0)) FROM t");
@@ -62,8 +62,8 @@ List<Future<String>> repeated = List.of(LongReads.start(text), LongReads.start(p
             cluster.awaitApplied();
 
             assertThatThrownBy(() -> Jdbc.execute(idle, "SELECT id FROM t")).hasMessageContaining("READ_CONFLICT_WAIT");
-Jdbc.execute(idle, "SELECT added FROM t");
-for (Future<String> read : repeated) {
+            Jdbc.execute(idle, "SELECT added FROM t");
+            for (Future<String> read : repeated) {
                 assertThat(read.get()).isEqualTo("0 0,0 0");
             }
             assertThat(Engines.column(text.createStatement(), "SELECT @@time_zone FROM t WHERE added IS NULL"))

@@ -160,36 +160,42 @@ class FollowerProxyIT {
     }
 
     @Test
-void readOnlyTransactionUsesTheLeaderOnlyIfTheEngineLags() throws Exception {
-try (Connection connection = follower.connect(); Statement statement = connection.createStatement()) {
-connection.setReadOnly(true);
-connection.setAutoCommit(false);
-assertThat(servingEngine(connection)).isEqualTo("follower");
-connection.commit();
-connection.setAutoCommit(true);
-connection.setReadOnly(false);
-assertThat(leaderEngine.clientCount()).isZero();
-statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-statement.execute("START TRANSACTION READ ONLY");
-assertThat(servingEngine(connection)).isEqualTo("leader");
-assertThatThrownBy(() -> statement.execute("DELETE FROM t")).hasMessageContaining("READ ONLY");
-}
-}
+    void readOnlyTransactionUsesTheLeaderOnlyIfTheEngineLags() throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            connection.setReadOnly(true);
+            connection.setAutoCommit(false);
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            connection.commit();
+            connection.setAutoCommit(true);
+            connection.setReadOnly(false);
+            assertThat(leaderEngine.clientCount()).isZero();
+            statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
+            statement.execute("START TRANSACTION READ ONLY");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
+            assertThatThrownBy(() -> statement.execute("DELETE FROM t")).hasMessageContaining("READ ONLY");
+        }
+    }
 
-@Test
-void localConnectionStaysReadOnlyAfterTheSessionBecomesWritable() throws Exception {
-for (ProxyEngine engine : new ProxyEngine[] {leaderEngine, followerEngine}) {
-engine.execute("SET sql_log_bin = 0", "CREATE FUNCTION test.add_row() RETURNS INT DETERMINISTIC" + " BEGIN INSERT INTO test.t VALUES (); RETURN 1; END", "CREATE VIEW test.adding AS SELECT test.add_row()");
-}
-try (Connection connection = follower.connect()) {
-connection.setReadOnly(true);
-connection.setReadOnly(false);
-assertThat(ProxyEngine.queryValue(connection, "SELECT * FROM adding")).isEqualTo("1");
-assertThat(followerEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
-}
-}
+    @Test
+    void localConnectionStaysReadOnlyAfterTheSessionBecomesWritable() throws Exception {
+        for (ProxyEngine engine : new ProxyEngine[] {leaderEngine, followerEngine}) {
+            engine.execute(
+                    "SET sql_log_bin = 0",
+                    "CREATE FUNCTION test.add_row() RETURNS INT DETERMINISTIC"
+                            + " BEGIN INSERT INTO test.t VALUES (); RETURN 1; END",
+                    "CREATE VIEW test.adding AS SELECT test.add_row()");
+        }
+        try (Connection connection = follower.connect()) {
+            connection.setReadOnly(true);
+            connection.setReadOnly(false);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT * FROM adding"))
+                    .isEqualTo("1");
+            assertThat(followerEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+        }
+    }
 
-@Test
+    @Test
     void variablesAndDatabaseAreTheSameOnBothBackends() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {

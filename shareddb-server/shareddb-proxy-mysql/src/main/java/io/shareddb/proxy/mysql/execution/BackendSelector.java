@@ -30,7 +30,9 @@ final class BackendSelector implements Router.RoutingContext {
     @Nullable
     ConnectionRole select(RoleView view, Execution execution) {
         Request request = execution.request();
-        String sql = request instanceof ClientCommand command ? (command.runsStatement() ? command.executedText() : "") : request.text();
+        String sql = request instanceof ClientCommand command
+                ? (command.runsStatement() ? command.executedText() : "")
+                : request.text();
         PreparedStatement prepared = request.prepared();
         String database = prepared == null ? session.state().variables().database() : prepared.database();
         boolean claimed = local.claims(view, request.statement(), sql, database);
@@ -54,6 +56,7 @@ final class BackendSelector implements Router.RoutingContext {
     private boolean needsLeader(Execution execution) {
         return execution.requiresLeader()
                 || execution.request().large()
+                || (execution.request() instanceof ClientCommand command && command.leaderProxyStatement() != null)
                 || (execution.prefersLeader() && isLeaderKnown());
     }
 

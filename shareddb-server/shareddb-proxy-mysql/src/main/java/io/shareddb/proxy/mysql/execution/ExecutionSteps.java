@@ -201,7 +201,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         stepPending = true;
         stepExecution = execution;
         execution.enterPhase(Execution.Phase.SYNCING);
-        if (sessionSync.startNextStep(backend, execution, session.state()) || beginLocalStep(execution.request(), backend)) {
+        if (sessionSync.startNextStep(backend, execution, session.state())
+                || beginLocalStep(execution.request(), backend)) {
             return;
         }
         Request request = execution.request();
@@ -224,11 +225,12 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     }
 
     /** Starts the step that a read-only transaction needs before {@code request}. Returns false if there is none. */
-private boolean beginLocalStep(Request request, Backend backend) { if (request.isContinuation() || continuity.mayHaveWritten()) {
+    private boolean beginLocalStep(Request request, Backend backend) {
+        if (request.isContinuation() || continuity.mayHaveWritten()) {
             return false;
         }
         var toPrepare = request instanceof ClientCommand command ? command.statementToPrepare() : null;
-var step = local.prepare(backend, toPrepare == null ? request.statement() : toPrepare, watermark);
+        var step = local.prepare(backend, toPrepare == null ? request.statement() : toPrepare, watermark);
         if (step != null) {
             step.thenAccept(error -> error.ifPresentOrElse(this::stepFailed, this::stepCompleted));
         }
@@ -427,8 +429,8 @@ var step = local.prepare(backend, toPrepare == null ? request.statement() : toPr
             }
         });
         // A local transaction outlives a promotion, but its locks must not delay a reseed.
-boolean keepsReader = session.state().local().isOpen() && view.state() != NodeState.RESEEDING;
-if (!keepsReader && !session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
+        boolean keepsReader = session.state().local().isOpen() && view.state() != NodeState.RESEEDING;
+        if (!keepsReader && !session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
             backends.closeStaleReader(view);
         }
     }

@@ -59,7 +59,8 @@ public final class LocalTransactions {
         }
         boolean last = statement.target() == Target.LAST;
         use = last || statement.target() == Target.LEADER ? TransactionUse.of(sql, state.backslashEscapes()) : use;
-        beside = local.snapshot() != Snapshot.NONE && (use == TransactionUse.INDEPENDENT || use == TransactionUse.GET_ACCESS_MODE)
+        beside = local.snapshot() != Snapshot.NONE
+                && (use == TransactionUse.INDEPENDENT || use == TransactionUse.GET_ACCESS_MODE)
                 && usesPlainPrograms(sql, database);
         if ((local.isOpen() && !local.isAlive()) || state.variables().isNearlyFull()) {
             return false;
@@ -76,7 +77,10 @@ public final class LocalTransactions {
             case DISABLE_AUTOCOMMIT -> readOnly || inside;
             case GET_ACCESS_MODE -> readOnly;
             case INDEPENDENT -> inside && last && state.lastRole() == ConnectionRole.READER;
-            case QUERY -> !local.needsCurrentData() && !TransactionUse.mayNeedLeader(database) && usesPlainPrograms(sql, database);
+            case QUERY ->
+                !local.needsCurrentData()
+                        && !TransactionUse.mayNeedLeader(database)
+                        && usesPlainPrograms(sql, database);
             case OTHER -> inside && (follows || !local.needsCurrentData()) && runsLocally(statement, sql);
         };
     }
@@ -95,7 +99,11 @@ public final class LocalTransactions {
         // A rollback to a savepoint discards a later snapshot, and a read of diagnostics does not wait for the engine.
         boolean taken = !session.state().local().needsCurrentData();
         return statement.target() == Target.LEADER
-                ? taken && (statement.kind() == Kind.SAVEPOINT || (sql.isEmpty() && statement.kind() == Kind.READ && statement.removesPins().isEmpty()))
+                ? taken
+                        && (statement.kind() == Kind.SAVEPOINT
+                                || (sql.isEmpty()
+                                        && statement.kind() == Kind.READ
+                                        && statement.removesPins().isEmpty()))
                 : taken || statement.target() != Target.LAST || sql.isEmpty();
     }
 
@@ -150,8 +158,8 @@ public final class LocalTransactions {
             local.restart(
                     isReported() && !state.inTransaction() && !state.lost().any() ? backend : null);
         } else if (!isReported()) {
-local.snapshot(Snapshot.NONE);
-} else if (readRows && use != TransactionUse.INDEPENDENT && state.hasIsolation("REPEATABLE")) {
+            local.snapshot(Snapshot.NONE);
+        } else if (readRows && use != TransactionUse.INDEPENDENT && state.hasIsolation("REPEATABLE")) {
             boolean taken = accesses.isEmpty() ? local.snapshot() == Snapshot.TAKEN : accesses.startsWith("_R", 1);
             local.snapshot(taken ? Snapshot.TAKEN : Snapshot.POSSIBLE);
         }
@@ -196,8 +204,10 @@ local.snapshot(Snapshot.NONE);
 
     /** Ends any transaction on {@code backend}, if necessary with the connection. */
     private static CompletionStage<Void> rollBack(@Nullable Backend backend) {
-        if (backend != null && backend.isBusy()) { var unused = backend.channel().close(); }
-return backend == null || !backend.channel().isActive()
+        if (backend != null && backend.isBusy()) {
+            var unused = backend.channel().close();
+        }
+        return backend == null || !backend.channel().isActive()
                 ? CompletableFuture.allOf()
                 : InternalQuery.run(backend, ROLLBACK)
                         .thenAccept(result -> result.error().ifPresent(error -> {

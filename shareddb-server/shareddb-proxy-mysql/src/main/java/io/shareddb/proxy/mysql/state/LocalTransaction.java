@@ -38,6 +38,7 @@ public final class LocalTransaction {
         suspected = false;
     }
 
+    /** Returns whether a read must wait for its consistency level. This is also true without a transaction. */
     public boolean needsCurrentData() {
         return snapshot != Snapshot.TAKEN;
     }
