@@ -59,7 +59,7 @@ public final class SessionSettings {
      * @param version its position in the order, from 1
      * @param names the {@linkplain Statement#settingNames names} of the settings that it changes
      * @param sql the statement
-     * @param leaderOnly whether it is a setting such as the access mode, which must not be replayed on a read-only connection
+     * @param leaderOnly whether it must not be replayed on a read-only connection
      */
     public record Entry(long version, List<String> names, String sql, boolean leaderOnly) {}
 
