@@ -258,7 +258,8 @@ class SplitSessionIT {
         cluster.awaitApplied();
         Connection session = DriverManager.getConnection(
                 "jdbc:" + driver + "://127.0.0.1:" + cluster.follower().clientPort() + "/" + database
-                        + "?allowPublicKeyRetrieval=true&useServerPrepStmts=" + prepared,
+                        + "?allowPublicKeyRetrieval=true&useServerPrepStmts=" + prepared
+                        + (driver.equals("mariadb") ? "&sslMode=trust" : ""),
                 "split",
                 "a password");
         connections.add(session);
@@ -291,7 +292,8 @@ class SplitSessionIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "RO; COUNT>0; INSERT; COUNT>0; local; COMMIT AND CHAIN; COUNT>1; local; BEGIN; DELETE FROM t; leader",
+                "RO; COUNT>0; INSERT; COUNT>0; local; COMMIT AND CHAIN; COUNT>1; local",
+                "RO; COUNT>0; INSERT; START TRANSACTION READ WRITE; DELETE FROM t; leader",
                 "RO; INSERT; COUNT>1; local; INSERT; SELECT total()>1; local; COMMIT; COUNT>2",
                 "RO; COUNT>0; INSERT; DELETE FROM t>error 1792; COUNT>0; local",
                 "RO; COUNT>0; INSERT; SET @a = 7; SELECT @a>7; SHOW CREATE TABLE t>t; leader; COUNT>0; local",

@@ -32,9 +32,14 @@ public final class LocalTransactions {
     public static final String ROLLBACK = "ROLLBACK AND NO CHAIN NO RELEASE";
     private static final Pattern LEADER_SETTING = Pattern.compile("(?i)isolation|completion_type|auto_is_null|idle_");
 
+    /** Matches statements that take no snapshot, although an engine may report a transactional read for them. */
+    private static final Pattern METADATA =
+            Pattern.compile("(?i)\\b(SHOW|EXPLAIN|DESCRIBE|INFORMATION_SCHEMA)\\b|^DESC");
+
     private final Session session;
-    private TransactionUse use = TransactionUse.OTHER; // Refers to the current command, as does the next field.
+    private TransactionUse use = TransactionUse.OTHER; // Refers to the current command, like the next two fields.
     private boolean beside; // The leader answers the command, and the transaction stays here.
+    private boolean readsMetadata;
     private boolean openOnLeader; // Without autocommit, the leader may hold locks or savepoints without a status flag.
     private @Nullable Backend writableReader;
 
@@ -57,6 +62,8 @@ public final class LocalTransactions {
         if (!local.isOpen() && !(follows && !openOnLeader && mayBegin(statement))) {
             return false;
         }
+        readsMetadata = local.needsCurrentData()
+                && METADATA.matcher(sql + " " + database).find();
         boolean last = statement.target() == Target.LAST;
         use = last || statement.target() == Target.LEADER ? TransactionUse.of(sql, state.backslashEscapes()) : use;
         beside = local.snapshot() != Snapshot.NONE
@@ -161,7 +168,7 @@ public final class LocalTransactions {
             local.snapshot(Snapshot.NONE);
         } else if (readRows && use != TransactionUse.INDEPENDENT && state.hasIsolation("REPEATABLE")) {
             boolean taken = accesses.isEmpty() ? local.snapshot() == Snapshot.TAKEN : accesses.startsWith("_R", 1);
-            local.snapshot(taken ? Snapshot.TAKEN : Snapshot.POSSIBLE);
+            local.snapshot(taken && !readsMetadata ? Snapshot.TAKEN : Snapshot.POSSIBLE);
         }
     }
 
