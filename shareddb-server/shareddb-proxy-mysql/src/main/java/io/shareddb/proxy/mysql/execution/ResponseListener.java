@@ -102,6 +102,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     private final long startNanos = System.nanoTime();
     private long rowsChanged;
     private boolean fullScan;
+    private String accesses = "";
     private @Nullable ObservedWaits observedWaits;
     private @Nullable ResponseDigest digest;
 
@@ -161,6 +162,11 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     @Nullable
     ResponseDigest digest() {
         return digest;
+    }
+
+    /** Returns the transaction state that the engine has reported, or an empty string. */
+    String accesses() {
+        return accesses;
     }
 
     boolean warned() {
@@ -227,6 +233,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     boolean mayHaveChangedSession() {
         Statement statement = request.statement();
         return failed
+                || isBesideLocalTransaction()
                 || stateChanged
                 || variables != null
                 || statement.kind() == Statement.Kind.SET
@@ -235,6 +242,11 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                 || (!statement.removesPins().isEmpty()
                         && !session.state().pins().isEmpty())
                 || !session.state().programs().isCurrent();
+    }
+
+    boolean isBesideLocalTransaction() {
+        return backend.route().role() == ConnectionRole.WRITER
+                && session.state().local().isOpen();
     }
 
     /** Detaches this listener from its session. The results of pending waits are then ignored. */
@@ -336,6 +348,8 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                 session.state().onVariableChanged(variable.name(), variable.value());
             } else if (change instanceof SessionChange.StateChange state) {
                 stateChanged |= state.changed();
+            } else if (change instanceof SessionChange.TransactionState state) {
+                accesses = state.letters();
             } else if (change instanceof SessionChange.Gtids gtids) {
                 committed = gtids.text();
             } else if (change instanceof SessionChange.Schema schema) {
