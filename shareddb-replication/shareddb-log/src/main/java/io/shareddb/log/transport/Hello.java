@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * The first frame of a connection, sent by the connecting node.
  *
  * <pre>
- * int&lt;4&gt; magic 'SDBL' | int&lt;2&gt; version, 2 | int&lt;1&gt; length, cluster name
+ * int&lt;4&gt; magic 'SDBL' | int&lt;2&gt; version, 4 | int&lt;1&gt; length, cluster name
  * | int&lt;1&gt; length, sender's id | int&lt;1&gt; length, recipient's id
  * </pre>
  * The accepting node responds with {@code int<4> magic}. After that, only the connecting node sends frames, so each
@@ -30,7 +30,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
     static final int TIMEOUT_SECONDS = 10;
 
     private static final int MAGIC = 0x5344424c;
-    private static final short VERSION = 3;
+    private static final short VERSION = 4;
 
     /** Encodes this message with its length prefix. The caller owns the buffer. */
     ByteBuf toFrame() {

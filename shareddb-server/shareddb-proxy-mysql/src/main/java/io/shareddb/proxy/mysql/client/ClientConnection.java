@@ -389,8 +389,11 @@ public final class ClientConnection {
         if (failLogin(error)) {
             return;
         }
+        boolean inPreamble = muted;
         muted = false;
-        if (peer || !ProxyErrors.isConnectionLost(error)) {
+        if (inPreamble && ProxyErrors.isConnectionLost(error)) { // The peer's command has not run.
+            write(ProxyErrors.preambleFailed(error), 1);
+        } else if (peer || !ProxyErrors.isConnectionLost(error)) {
             write(error, sequenceId);
         }
         close();

@@ -288,6 +288,7 @@ public final class CommandExecutor implements Backend.Owner {
 
     /** Fails a command that no backend has received yet, as {@code KILL QUERY} asks. */
     public void interruptWaiting() {
+        client.onError(ProxyErrors.interrupted()); // The command may still be behind its preamble.
         Execution execution = active.execution();
         if (execution != null && execution.isWaiting() && execution.request() instanceof ClientCommand) {
             lossHandler.failUnsent(execution, ProxyErrors.interrupted());

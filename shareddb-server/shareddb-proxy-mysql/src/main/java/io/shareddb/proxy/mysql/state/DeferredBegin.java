@@ -33,6 +33,7 @@ public final class DeferredBegin {
         return PLAIN.matcher(sql).matches()
                 && state.isClean()
                 && state.warnings() == null
+                && state.variables().waitTimeout().isEmpty()
                 && !state.mayExpireTransactions()
                 && !state.tracked().reportsState();
     }
