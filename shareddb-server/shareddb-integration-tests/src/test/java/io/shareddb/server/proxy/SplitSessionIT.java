@@ -302,6 +302,8 @@ class SplitSessionIT {
                 "RO; COUNT>0; INSERT; SELECT own_id()>error 1290; SELECT id FROM t LOCK IN SHARE MODE>error 1290",
                 "RO; COUNT>0; CALL p()>0; INSERT; COUNT>0; leader; DELETE FROM t>error 1792",
                 "RO; COUNT>0; SAVEPOINT a; INSERT; ROLLBACK TO a; COUNT>0; local",
+                "RO; COUNT>0; INSERT; SELECT tune()>error 1290",
+                "RO; COUNT>0; INSERT; START TRANSACTION READ ONLY, WITH CONSISTENT SNAPSHOT; COUNT>1; leader",
                 "RO; SAVEPOINT a; COUNT>0; leader; ROLLBACK TO a",
                 "LEVEL READ COMMITTED; RO; COUNT>0; INSERT; COUNT>1; local; CALL p()>1; DELETE FROM t>error 1792",
                 "RO; SHOW TABLES>t; SELECT total()>0; leader",
@@ -317,6 +319,7 @@ class SplitSessionIT {
                 "GRANT ALL ON " + database + ".* TO split",
                 "CREATE PROCEDURE p() SELECT COUNT(*) FROM t",
                 "CREATE FUNCTION total() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM t)",
+                "CREATE FUNCTION tune() RETURNS INT NO SQL BEGIN SET GLOBAL long_query_time = 9; RETURN 1; END",
                 "CREATE FUNCTION own_id() RETURNS INT NO SQL RETURN @@server_id");
         cluster.awaitApplied();
         Connection session = connect(APP, "&useLocalSessionState=true");

@@ -104,7 +104,9 @@ public final class LocalTransactions {
             return false;
         }
         // A rollback to a savepoint discards a later snapshot, and a read of diagnostics does not wait for the engine.
-        boolean taken = !session.state().local().needsCurrentData();
+        LocalTransaction local = session.state().local();
+        boolean hasSavepoint = local.snapshot() != Snapshot.NONE && local.snapshotSeq() < 0;
+        boolean taken = !local.needsCurrentData() || (hasSavepoint && statement.kind() == Kind.SAVEPOINT);
         return statement.target() == Target.LEADER
                 ? taken
                         && (statement.kind() == Kind.SAVEPOINT
@@ -166,7 +168,7 @@ public final class LocalTransactions {
                     isReported() && !state.inTransaction() && !state.lost().any() ? backend : null);
         } else if (!isReported()) {
             local.snapshot(Snapshot.NONE);
-        } else if (readRows && use != TransactionUse.INDEPENDENT && state.hasIsolation("REPEATABLE")) {
+        } else if ((readRows || use == TransactionUse.QUERY) && use != TransactionUse.INDEPENDENT && state.hasIsolation("REPEATABLE")) {
             boolean taken = accesses.isEmpty() ? local.snapshot() == Snapshot.TAKEN : accesses.startsWith("_R", 1);
             local.snapshot(taken && !readsMetadata ? Snapshot.TAKEN : Snapshot.POSSIBLE);
         }

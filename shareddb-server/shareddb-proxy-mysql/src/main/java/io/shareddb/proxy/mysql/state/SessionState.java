@@ -158,6 +158,7 @@ public final class SessionState {
     public boolean mayBeginLocally() {
         return localTransactions
                 && !hasLeaderState()
+                && !lost.any()
                 && deferred.isEmpty()
                 && loginDefaults != null
                 && loginDefaults.autocommit()
