@@ -49,6 +49,7 @@ class BlockingReadsIT {
                 Connection streaming = follower.connect(name);
                 Statement stream = streaming.createStatement()) {
             Jdbc.execute(text, "SET time_zone = '+05:00'");
+            Jdbc.execute(idle, "SET shareddb_local_transactions = ON");
             Jdbc.execute(idle, "START TRANSACTION READ ONLY");
             Jdbc.execute(idle, "SELECT id FROM t");
             List<Future<String>> repeated = List.of(LongReads.start(text), LongReads.start(prepared));

@@ -263,6 +263,7 @@ class SplitSessionIT {
                 "split",
                 "a password");
         connections.add(session);
+        run(session, "SET shareddb_local_transactions = ON");
         for (int rows = 0; rows < 4; rows += 2) {
             cluster.awaitApplied();
             session.setReadOnly(true);
@@ -312,7 +313,7 @@ class SplitSessionIT {
                 "MANUAL; COUNT>0; SET SESSION TRANSACTION READ WRITE; COMMIT; INSERT; DELETE FROM t; ROLLBACK; COUNT>1",
                 "START TRANSACTION READ ONLY, WITH CONSISTENT SNAPSHOT; INSERT; COUNT>0; leader",
                 "CREATE TEMPORARY TABLE t (id INT); RO; INSERT INTO t VALUES (1); COUNT>1; leader",
-                "SET shareddb_local_transactions = OFF; RO; COUNT>0; leader"
+                "SET shareddb_local_transactions = DEFAULT; RO; COUNT>0; leader"
             })
     void readOnlyTransactionKeepsItsSnapshotOrFailsClearly(String script) throws Exception {
         given(
@@ -323,6 +324,8 @@ class SplitSessionIT {
                 "CREATE FUNCTION own_id() RETURNS INT NO SQL RETURN @@server_id");
         cluster.awaitApplied();
         Connection session = connect(APP, "&useLocalSessionState=true");
+        assertThat(run(session, "SELECT @@shareddb_local_transactions")).isEqualTo("0");
+        run(session, "SET shareddb_local_transactions = ON");
         String steps = script.replace("RO;", "START TRANSACTION READ ONLY;")
                 .replace("COUNT", "SELECT COUNT(*) FROM t")
                 .replace("LEVEL", "SET SESSION TRANSACTION ISOLATION LEVEL")

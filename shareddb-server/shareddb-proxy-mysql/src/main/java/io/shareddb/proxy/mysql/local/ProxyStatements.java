@@ -197,7 +197,7 @@ public final class ProxyStatements {
                 if (wanted.isEmpty()) {
                     return failure(ProxyErrors.wrongValue(LOCAL, assign.value(), "ON, OFF or DEFAULT"));
                 }
-                session.state().localTransactions(wanted.get() || assign.value().equalsIgnoreCase("DEFAULT"));
+                session.state().localTransactions(wanted.get());
             }
             case LostState.VARIABLE, LostState.COUNTS_VARIABLE -> {
                 if (!session.isPeer()) {

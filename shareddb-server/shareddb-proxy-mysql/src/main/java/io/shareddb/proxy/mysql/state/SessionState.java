@@ -45,7 +45,7 @@ public final class SessionState {
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
-    private boolean localTransactions = true;
+    private boolean localTransactions;
     private boolean peerSetting;
     private boolean writerRequested;
     private boolean insertIdUnknown;
