@@ -18,10 +18,13 @@ import io.shareddb.proxy.postgresql.sql.Effects;
  * @param catalogSeq a sequence number that covers the last change of a routine, view, trigger or policy
  * @param effects the effects of the current statements, according to the leader's catalog
  * @param xid the ID of the open transaction, or 0 if none is known
- * @param state the session's state, which the leader sends unasked before a switchover; otherwise empty
+ * @param state the session's state, which the leader sends after a change and before a switchover; otherwise empty
  */
 public record LeaderReport(long seq, long catalogSeq, Effects effects, long xid, String state) {
     public static final byte TYPE = 'y';
+
+    /** The longest state with which a peer reads the report. */
+    public static final int MAX_STATE_BYTES = Link.HEAD_BYTES - 3 * Long.BYTES - Integer.BYTES;
 
     public static LeaderReport read(ByteBuf body) {
         return new LeaderReport(

@@ -32,6 +32,7 @@ final class Attempt {
     private final boolean startedFree;
     private boolean withinMessage;
     private boolean ownError;
+    private String reportedState = "";
     private @Nullable ErrorResponse farewell;
 
     enum Outcome {
@@ -104,6 +105,11 @@ final class Attempt {
         return startedFree && !answer.isVisible();
     }
 
+    /** Returns the text of the snapshot that the leader has taken after the batch, or an empty string. */
+    String reportedState() {
+        return reportedState;
+    }
+
     /** Releases the memory of the attempt. */
     void finish() {
         changes.finish();
@@ -155,6 +161,7 @@ final class Attempt {
     private Outcome onReady(TransactionStatus status) {
         guard.onAnswered();
         backend.status(status);
+        reportedState = backend.kind() == Backend.Kind.PEER ? backend.finalState() : "";
         backend.onBatch(session.state().transactionEffects());
         if (sender.onAnswered().type() == FrontendMessages.QUERY) {
             changes.onClosed("");

@@ -163,7 +163,7 @@ final class Backend {
         return unread;
     }
 
-    /** Returns the text of a snapshot that a switchover has taken since the last batch, or an empty string. */
+    /** Returns the text of a snapshot that the leader has taken since the last batch, or an empty string. */
     String finalState() {
         return finalState;
     }

@@ -7,6 +7,7 @@ import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Effect;
@@ -39,6 +40,7 @@ final class Execution {
     private Verdict verdict = UNDECIDED;
     private boolean wrapped; // The attempt runs in a transaction block that the client does not know.
     private Runnable undoAttempt = () -> {};
+    private String stateForPeer = "";
     private boolean replayDue;
     private boolean canceled;
 
@@ -294,12 +296,23 @@ final class Execution {
         if (backend.kind() == Backend.Kind.PRIMARY && current.guard().mayCommit()) {
             onCommit(current.guard());
         }
-        if (backend.status() == TransactionStatus.IDLE && !session.isPeer() && state.needsSnapshot()) {
-            backend.query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf)
-                    .map(StateSnapshot::of)
-                    .ifPresent(state::onSnapshot));
-        } else if (session.isPeer()) {
+        if (session.isPeer()) {
             identifyTransaction(current);
+        }
+        if (backend.status() == TransactionStatus.IDLE && state.needsSnapshot()) {
+            takeSnapshot(current);
+        }
+    }
+
+    /** Reads the session's state. The leader does so for its peer too, which saves that peer a round trip. */
+    private void takeSnapshot(Attempt current) {
+        if (!current.reportedState().isEmpty()) {
+            state.onSnapshot(StateSnapshot.of(current.reportedState()));
+        } else if (!session.isPeer() || state.isListable()) {
+            current.backend().query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf).ifPresent(text -> {
+                state.onSnapshot(StateSnapshot.of(text));
+                stateForPeer = text.length() <= LeaderReport.MAX_STATE_BYTES ? text : "";
+            }));
         }
     }
 
@@ -340,7 +353,7 @@ final class Execution {
             session.node().metrics().recordPin(state.pins().iterator().next().label());
         }
         current.finish();
-        session.reportProgress(backend, current.effects().within(Effects.INHERITED));
+        session.reportProgress(backend, current.effects().within(Effects.INHERITED), stateForPeer);
         if (reportsOrigin()) {
             long seq = onStandby
                     ? Math.max(

@@ -255,13 +255,17 @@ final class Session {
 
     /** Records this leader's progress before a message that reveals commits, and passes it on to a peer. */
     void reportProgress(Backend source, Effects effects) {
+        reportProgress(source, effects, source.finalState());
+    }
+
+    /** Reports the progress together with the text of a snapshot, which may be empty. */
+    void reportProgress(Backend source, Effects effects, String snapshot) {
         if (source.kind() == Backend.Kind.PRIMARY) {
             LeaderReport report = new LeaderReport(
                     node.host().history().committedSeq(),
                     node.progress().catalogSeq(),
                     effects,
-                    source.xid(),
-                    source.finalState());
+                    source.xid(), snapshot);
             onReport(report);
             if (isPeer()) {
                 report.write(client.output());

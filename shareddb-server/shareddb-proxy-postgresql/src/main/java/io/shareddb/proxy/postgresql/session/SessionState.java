@@ -178,7 +178,12 @@ final class SessionState {
         boolean releases = transactionEffects.has(Effect.RELEASES_STATE);
         return snapshot.pins().isEmpty()
                 ? knowledge == Knowledge.OUTDATED && (releases || transactionEffects.has(Effect.CHANGES_STATE))
-                : knowledge.compareTo(Knowledge.INCOMPLETE) < 0 && releases;
+                : isListable() && releases;
+    }
+
+    /** Returns whether a snapshot would be complete. */
+    boolean isListable() {
+        return knowledge.compareTo(Knowledge.INCOMPLETE) < 0;
     }
 
     String snapshotQuery() {
