@@ -17,6 +17,7 @@ BEGIN >> SELECT hidden({n}) >> COMMIT
 SET lock_timeout = '{n}s' >> SHOW lock_timeout
 SELECT set_config('lock_timeout', '{n}s', false)
 BEGIN >> SET lock_timeout = '{n}s' >> INSERT INTO t VALUES ({n}, current_setting('lock_timeout')) >> COMMIT
+SET NAMES 'utf8' >> SELECT add({n}) >> SHOW client_encoding
 BEGIN >> SET application_name = 'a{n}' >> ROLLBACK >> \parameter application_name
 SET application_name = 'b{n}' >> SHOW application_name
 RESET ALL >> SHOW lock_timeout

@@ -31,6 +31,9 @@ final class Backend {
     /** The parameter in which a proxy tells a peer its {@link Leadership}. */
     static final String LEADERSHIP = "shareddb.leadership";
 
+    /** The parameter in which a proxy tells a peer that it accepts an {@link EarlyQuery}. */
+    static final String EARLY_QUERIES = "shareddb.early_queries";
+
     private static final int MAX_RESULT_BYTES = 128 << 10;
     private static final int ROW_BYTES = 200;
 
@@ -42,6 +45,7 @@ final class Backend {
     private final Connector.Connected connection;
     private final Map<String, Optional<Prepared>> prepared = new HashMap<>(); // Empty for a placeholder.
     private final long id;
+    private Early early;
     private TransactionStatus status = TransactionStatus.IDLE;
     private Commits commits = Commits.UNCHECKED;
     private long confirmedBytes;
@@ -72,6 +76,15 @@ final class Backend {
         ASYNCHRONOUS
     }
 
+    /** The progress of the connection's one {@link EarlyQuery}. */
+    private enum Early {
+        UNSUPPORTED,
+        NONE,
+        SENT,
+        /** The session waits for the response. */
+        AWAITED
+    }
+
     /** A query of the proxy itself, whose response the client does not see. */
     private static final class Query {
         private final Consumer<Optional<List<List<String>>>> action;
@@ -93,6 +106,7 @@ final class Backend {
                         .map(Leadership::ofParameter)
                 : leadership;
         this.kind = kind;
+        this.early = connection.parameters().remove(EARLY_QUERIES) == null ? Early.UNSUPPORTED : Early.NONE;
         this.openedIn = openedIn;
         this.connection = connection;
         String sessionId = connection.parameters().remove(SESSION_ID);
@@ -265,7 +279,34 @@ final class Backend {
     }
 
     boolean isQuerying() {
-        return query != null;
+        return query != null || early == Early.AWAITED;
+    }
+
+    boolean acceptsEarlyQuery() {
+        return early == Early.NONE;
+    }
+
+    void sendEarly(EarlyQuery answered) {
+        early = Early.SENT;
+        onClosed("");
+        MessageWriter.begin(link().output(), EarlyQuery.TYPE)
+                .string(answered.sql().text())
+                .end();
+    }
+
+    /** Returns whether the next responses belong to an {@link EarlyQuery}. */
+    boolean hasEarlyQuery() {
+        return early == Early.SENT || early == Early.AWAITED;
+    }
+
+    /** Makes the session wait for the early query, as for a query of the proxy. */
+    void awaitEarlyQuery() {
+        early = Early.AWAITED;
+    }
+
+    void onEarlyQueryConfirmed(TransactionStatus reported) {
+        early = Early.NONE;
+        status = reported;
     }
 
     /** Handles a message that answers no request of the client. */

@@ -73,6 +73,11 @@ final class Continuity {
                 && batch.statements().stream().allMatch(Classifier::startsWithDataVerb);
     }
 
+    /** Returns whether the batch may follow an unconfirmed {@link EarlyQuery}, with which it may have to run again. */
+    boolean mayFollowEarlyQuery() {
+        return batch.isComplete() && batch.isRepeatable() && !batch.effects().hasAny(UNWRAPPABLE);
+    }
+
     /** Called before the batch is sent. Returns the destination of its responses. */
     Answer onSending(Backend backend, boolean wrapped) {
         if (!state.inTransaction()) {
@@ -107,17 +112,17 @@ final class Continuity {
     /**
      * Called when the client has the whole answer.
      *
-     * @param answered the attempt whose engine has given the answer, or null if the proxy has
+     * @param answer the answer, or null if no engine would repeat it
      */
-    void onReady(@Nullable Attempt answered, TransactionStatus status) {
-        if (answered == null
+    void onReady(@Nullable Answer answer, Effects effects, TransactionStatus status) {
+        if (answer == null
                 || status == TransactionStatus.IDLE
-                || answered.effects().hasAny(ENDING)
-                || answered.effects().has(Effect.CONFIGURES_PROXY)
+                || effects.hasAny(ENDING)
+                || effects.has(Effect.CONFIGURES_PROXY)
                 || state.transactionEffects().hasAny(UNREPEATABLE)) {
             journal.abandon(Obstacle.NOT_REPEATABLE);
         } else if (journal.isComplete()) {
-            batch.addToJournal(answered.answer().digest(status));
+            batch.addToJournal(answer.digest(status));
         }
         if (!journal.isComplete()) {
             state.markPrepared(false);
@@ -155,7 +160,7 @@ final class Continuity {
             return Obstacle.STATE_LOST;
         }
         boolean rollsBack = batch.endsBlock() && !batch.has(Effect.COMMITS);
-        if ((reads && !committing) || rollsBack) {
+        if ((reads && !committing) || rollsBack || state.isBeginUnconfirmed()) {
             return null;
         }
         // An aborted transaction is not replayed, so ROLLBACK TO would find no savepoint.

@@ -14,7 +14,6 @@ import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Frame;
-import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
@@ -144,7 +143,8 @@ public final class ProxySession {
             return false;
         }
         if (!nextBatch.gather()) {
-            return (opening != null || (reconnectDue && session.backend() == null)) && open();
+            boolean due = reconnectDue || state.isBeginUnconfirmed();
+            return (opening != null || (due && session.backend() == null)) && open();
         }
         stopOpening();
         phaseStartNanos = System.nanoTime();
@@ -168,6 +168,10 @@ public final class ProxySession {
         }
         if (backend != null && !session.isGreeted()) {
             session.greet(backend);
+        } else if (backend != null && state.isBeginUnconfirmed()) {
+            session.repeatBegin(backend);
+        } else if (failure != null && state.isBeginUnconfirmed()) {
+            state.onTransactionLost();
         }
         return true;
     }
@@ -191,15 +195,10 @@ public final class ProxySession {
                 return;
             }
             link.consume(frame);
-            if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE) {
-                session.forwardNotification(backend, frame);
-            } else if (frame.type() == LeaderReport.TYPE) {
-                session.readReport(backend, frame);
-            } else if (frame.type() == BackendMessages.ERROR_RESPONSE
-                    && frame.error().isFatal()) {
+            if (frame.type() == BackendMessages.ERROR_RESPONSE && frame.error().isFatal()) {
                 onFarewell(backend, frame.error());
             } else {
-                backend.onInternalResponse(frame);
+                session.onOtherMessage(backend, frame);
             }
         }
         if (!link.isOpen()) {

@@ -23,6 +23,7 @@ final class RequestReader {
     private byte type; // of the last message
     private @Nullable ByteBuf partial; // on the heap
     private boolean awaitingMemory;
+    private boolean early;
 
     RequestReader(Session session) {
         this.session = session;
@@ -32,6 +33,11 @@ final class RequestReader {
     /** Returns whether the client has sent only a part of a message for which memory is reserved. */
     boolean isBuffering() {
         return partial != null;
+    }
+
+    /** Returns whether the last request is a peer's {@link EarlyQuery}. */
+    boolean isEarly() {
+        return early;
     }
 
     /** Releases the reservation of the last request. */
@@ -55,7 +61,8 @@ final class RequestReader {
         if (frame == null) {
             return null;
         }
-        type = frame.type();
+        early = frame.type() == EarlyQuery.TYPE && session.isPeer();
+        type = early ? FrontendMessages.QUERY : frame.type();
         long maxBytes = maxBodyBytes(frame);
         if (frame.bodyBytes() > maxBytes) {
             client.consume(frame);
@@ -78,7 +85,7 @@ final class RequestReader {
 
     private long maxBodyBytes(Frame frame) {
         long configured = session.node().config().limits().maxPayloadBytes();
-        return switch (frame.type()) {
+        return switch (type) {
             case FrontendMessages.QUERY, FrontendMessages.PARSE ->
                 Math.min(configured, session.node().memory().commands().maxBytes());
             case FrontendMessages.BIND, FrontendMessages.FUNCTION_CALL -> configured;

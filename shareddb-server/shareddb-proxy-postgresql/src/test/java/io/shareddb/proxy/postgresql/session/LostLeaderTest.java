@@ -403,7 +403,7 @@ class LostLeaderTest {
 
     @Test
     void leaderTellsItsPeerThatTheLostEngineMayHaveCommitted() {
-        Execution execution = executeForPeer("COMMIT");
+        Execution execution = executeForPeer(FrontendMessages.QUERY, "COMMIT");
 
         loseLeader();
 
@@ -516,7 +516,7 @@ class LostLeaderTest {
     @Test
     void leaderTellsItsPeerThatAQueryMayHaveCrashedTheEngine() {
         node.catalogs().close(); // The catalog is unknown at once, without another thread.
-        Execution execution = executeForPeer("SELECT * FROM t");
+        Execution execution = executeForPeer(FrontendMessages.QUERY, "SELECT * FROM t");
 
         loseLeader();
 
@@ -540,6 +540,102 @@ class LostLeaderTest {
         assertThat(engine.link().isOpen()).isFalse();
     }
 
+    @Test
+    void stateThatArrivesWithTheAnswerIsRestored() {
+        send("SET a = b");
+        ByteBuf report = Unpooled.buffer();
+        new LeaderReport(0, 0, Effects.NONE, 0, "SETTING 61 62").write(report);
+        respond(report);
+        complete("SET", TransactionStatus.IDLE);
+        assertThat(read(client)).containsExactly("SET", "IDLE");
+
+        loseLeader();
+        send(INSERT);
+        acceptConnection();
+
+        assertThat(read(leader()).get(0)).contains("'61'", "'62'");
+    }
+
+    @Test
+    void confirmedEarlyBeginIsLostLikeAnyOther() {
+        beginEarly();
+        send(INSERT);
+        assertThat(read(leader())).containsExactly(INSERT);
+        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+        complete("INSERT 0 1", TransactionStatus.IN_TRANSACTION);
+        loseLeader();
+        send("COMMIT");
+
+        assertThat(read(client)).containsExactly("INSERT 0 1", "IN_TRANSACTION", "ERROR 40001", "IDLE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+    void unconfirmedBeginRunsAgainBeforeItsStatement(boolean refused, boolean replay) {
+        config = config.withTransactionReplay(replay);
+        beginEarly();
+        send(INSERT);
+        if (refused) {
+            respond(ProxyErrors.NOT_LEADER.write(Unpooled.buffer()));
+        } else {
+            loseLeader();
+        }
+        awaitRetry();
+        acceptConnection();
+        if (!refused) {
+            complete("SELECT 0", TransactionStatus.IDLE); // The engine finds no obstacle.
+        }
+        assertThat(read(leader())).endsWith("BEGIN");
+        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+        assertThat(read(leader())).containsExactly(INSERT);
+        complete("INSERT 0 1", TransactionStatus.IN_TRANSACTION);
+
+        assertThat(read(client)).containsExactly("INSERT 0 1", "IN_TRANSACTION");
+    }
+
+    @Test
+    void idleSessionRepeatsItsBeginAndReportsASecondFailure() {
+        beginEarly();
+        loseLeader();
+        acceptConnection();
+        assertThat(read(leader())).endsWith("BEGIN");
+        respond(TransactionStatus.IDLE.write(ProxyErrors.CANCELED.write(Unpooled.buffer())));
+        send(INSERT);
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "FAILED");
+    }
+
+    @Test
+    void commitWaitsForAnEarlyBeginAndCanBeCanceledMeanwhile() {
+        beginEarly();
+        send(INSERT + "; COMMIT");
+        assertThat(session.cancel()).isCompleted();
+        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+
+        assertThat(read(client)).containsExactly("ERROR 57014", "FAILED");
+        assertThat(read(leader())).doesNotContain(INSERT + "; COMMIT");
+    }
+
+    @Test
+    void leaderEndsTheSessionOfAFailedEarlyQuery() {
+        Execution execution = executeForPeer(EarlyQuery.TYPE, "BEGIN");
+        send(INSERT);
+
+        respond(TransactionStatus.IDLE.write(ProxyErrors.CANCELED.write(Unpooled.buffer())));
+
+        assertThatThrownBy(execution::advance).hasMessage(ProxyErrors.NOT_LEADER.message());
+    }
+
+    /** Moves the session to a leader that accepts early queries, and leaves a {@code BEGIN} unconfirmed. */
+    private void beginEarly() {
+        loseLeader();
+        send("BEGIN");
+        reportParameter(Backend.EARLY_QUERIES, "on");
+        acceptConnection();
+        assertThat(read(leader())).endsWith("q");
+        assertThat(read(client)).containsExactly("BEGIN", "IN_TRANSACTION");
+    }
+
     private void advance() {
         try {
             if (link.isOpen() && !paused) {
@@ -553,7 +649,7 @@ class LostLeaderTest {
     }
 
     /** Makes this node the leader, and sends the statement of a peer to its engine, which the test then plays. */
-    private Execution executeForPeer(String sql) {
+    private Execution executeForPeer(byte type, String sql) {
         link.onEvent(() -> {});
         host.writable = true;
         Session peer = new Session(
@@ -572,7 +668,8 @@ class LostLeaderTest {
         engine.commits(Backend.Commits.RELIABLE);
         peer.attach(engine);
         client.closeFuture().addListener(closed -> engine.close());
-        send(sql);
+        client.writeInbound(
+                MessageWriter.begin(Unpooled.buffer(), type).string(sql).end());
         Batch batch = new Batch(peer, new RequestReader(peer));
         assertThat(batch.gather()).isTrue();
         Execution execution = new Execution(peer, batch);
