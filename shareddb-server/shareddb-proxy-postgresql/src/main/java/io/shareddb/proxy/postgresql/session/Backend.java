@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ final class Backend {
     private final Map<String, Optional<Prepared>> prepared = new HashMap<>(); // Empty for a placeholder.
     private final long id;
     private Early early;
+    private CompletableFuture<Boolean> earlyOutcome = CompletableFuture.completedFuture(true);
     private TransactionStatus status = TransactionStatus.IDLE;
     private Commits commits = Commits.UNCHECKED;
     private long confirmedBytes;
@@ -288,6 +290,7 @@ final class Backend {
 
     void sendEarly(EarlyQuery answered) {
         early = Early.SENT;
+        earlyOutcome = new CompletableFuture<>();
         onClosed("");
         MessageWriter.begin(link().output(), EarlyQuery.TYPE)
                 .string(answered.sql().text())
@@ -307,6 +310,12 @@ final class Backend {
     void onEarlyQueryConfirmed(TransactionStatus reported) {
         early = Early.NONE;
         status = reported;
+        earlyOutcome.complete(true);
+    }
+
+    /** Completes with true once no early query is unconfirmed, or with false if the backend closes first. */
+    CompletableFuture<Boolean> earlyOutcome() {
+        return earlyOutcome;
     }
 
     /** Handles a message that answers no request of the client. */
@@ -346,6 +355,7 @@ final class Backend {
     }
 
     void close() {
+        earlyOutcome.complete(false);
         query = null;
         link().close();
     }

@@ -162,7 +162,8 @@ final class Execution {
         } else if (state.isRollbackUnreported() && !session.awaitsReplay()) {
             countRollback(session.journal().obstacle());
             failure = ProxyErrors.ROLLED_BACK;
-        } else if (canceled && (startsFree || session.awaitsReplay())) {
+        } else if (canceled
+                && (!state.inTransaction() || (startsFree && session.backend() == null) || session.awaitsReplay())) {
             failure = ProxyErrors.CANCELED;
         }
         if (failure != null) {
@@ -184,10 +185,13 @@ final class Execution {
             replayDue = false;
             replay = new Replay(session, batch, backend);
             phase = Phase.REPLAYING;
-        } else if (backend.hasEarlyQuery() && !continuity.mayFollowEarlyQuery()) {
+        } else if (backend.hasEarlyQuery() && (canceled || !continuity.mayFollowEarlyQuery())) {
             backend.awaitEarlyQuery();
         } else if (state.isBeginUnconfirmed() && !backend.hasEarlyQuery()) {
             session.repeatBegin(backend);
+        } else if (canceled && startsFree && !batch.endsBlock()) {
+            backend.query("SELECT 'the statement was canceled'::integer", rows -> {}); // Aborts the new block.
+            fail(ProxyErrors.CANCELED);
         } else if (early != null) {
             answerEarly(backend, early);
         } else if (continuity.needsBlock(backend)) {
@@ -339,7 +343,7 @@ final class Execution {
     private void takeSnapshot(Attempt current) {
         if (!current.reportedState().isEmpty()) {
             state.onSnapshot(StateSnapshot.of(current.reportedState()));
-        } else if (!session.isPeer() || state.isListable()) {
+        } else if (!session.isPeer() || (session.login().offersEarlyQueries() && state.isListable())) {
             current.backend().query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf)
                     .ifPresent(text -> {
                         state.onSnapshot(StateSnapshot.of(text));

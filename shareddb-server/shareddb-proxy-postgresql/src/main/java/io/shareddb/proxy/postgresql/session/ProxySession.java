@@ -24,6 +24,7 @@ import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SessionActivity;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -282,12 +283,19 @@ public final class ProxySession {
             Backend backend = running.backend();
             running.guard().onInterrupt();
             cancellation = backend.kind() == Backend.Kind.PEER
-                    ? session.node()
-                            .connector()
-                            .cancel(session.loop(), backend.link().channel().remoteAddress(), backend.key())
+                    ? cancelOnLeader(backend)
                     : session.node().engine().cancel(backend.key().processId());
         }
         return cancellation.whenComplete((signaled, failure) -> session.pump().runLater());
+    }
+
+    /** Sends the request once it can no longer hit an early query instead of the batch. */
+    private CompletableFuture<Boolean> cancelOnLeader(Backend leader) {
+        SocketAddress address = leader.link().channel().remoteAddress();
+        return leader.earlyOutcome()
+                .thenCompose(confirmed -> confirmed
+                        ? session.node().connector().cancel(session.loop(), address, leader.key())
+                        : CompletableFuture.completedFuture(false));
     }
 
     /** Ends the session after its current batch. */

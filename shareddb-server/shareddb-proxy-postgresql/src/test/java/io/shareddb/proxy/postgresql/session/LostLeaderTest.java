@@ -611,9 +611,25 @@ class LostLeaderTest {
         send(INSERT + "; COMMIT");
         assertThat(session.cancel()).isCompleted();
         complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+        respond(TransactionStatus.FAILED.write(Unpooled.buffer()));
 
+        assertThat(leader().isOpen()).isTrue();
         assertThat(read(client)).containsExactly("ERROR 57014", "FAILED");
         assertThat(read(leader())).doesNotContain(INSERT + "; COMMIT");
+    }
+
+    @Test
+    void cancelRequestWaitsForTheEarlyQuery() {
+        beginEarly();
+        send(INSERT);
+        var delivery = session.cancel();
+        assertThat(delivery).isNotDone();
+
+        respond(ProxyErrors.NOT_LEADER.write(Unpooled.buffer()));
+        awaitRetry();
+
+        assertThat(delivery).isCompleted();
+        assertThat(read(client)).containsExactly("ERROR 57014", "FAILED");
     }
 
     @Test
