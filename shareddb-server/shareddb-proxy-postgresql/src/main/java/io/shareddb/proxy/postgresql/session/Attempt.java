@@ -32,6 +32,7 @@ final class Attempt {
     private final boolean startedFree;
     private boolean withinMessage;
     private boolean ownError;
+    private String reportedState = "";
     private @Nullable ErrorResponse farewell;
 
     enum Outcome {
@@ -104,6 +105,11 @@ final class Attempt {
         return startedFree && !answer.isVisible();
     }
 
+    /** Returns the text of the snapshot that the leader has taken after the batch, or an empty string. */
+    String reportedState() {
+        return reportedState;
+    }
+
     /** Releases the memory of the attempt. */
     void finish() {
         changes.finish();
@@ -141,6 +147,10 @@ final class Attempt {
                 return Outcome.RUNNING;
             }
             server.consume(frame);
+            if (backend.hasEarlyQuery()) {
+                session.onOtherMessage(backend, frame);
+                continue;
+            }
             if (frame.type() == BackendMessages.READY_FOR_QUERY) {
                 return onReady(TransactionStatus.read(frame.body()));
             }
@@ -155,6 +165,7 @@ final class Attempt {
     private Outcome onReady(TransactionStatus status) {
         guard.onAnswered();
         backend.status(status);
+        reportedState = backend.kind() == Backend.Kind.PEER ? backend.finalState() : "";
         backend.onBatch(session.state().transactionEffects());
         if (sender.onAnswered().type() == FrontendMessages.QUERY) {
             changes.onClosed("");
@@ -262,6 +273,7 @@ final class Attempt {
     }
 
     private boolean onError(ErrorResponse error) {
+        batch.requireFailable();
         Expected request = oldest();
         ErrorResponse refusal = request.refusal();
         recorder.onFailed(

@@ -7,6 +7,7 @@ import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Effect;
@@ -33,12 +34,14 @@ final class Execution {
     private final StatementRecorder recorder;
     private final Continuity continuity;
     private final boolean wasPinned;
+    private final boolean startsFree; // No earlier statement is part of the batch's transaction.
     private Phase phase = Phase.WAITING;
     private @Nullable Attempt attempt;
     private @Nullable Replay replay;
     private Verdict verdict = UNDECIDED;
     private boolean wrapped; // The attempt runs in a transaction block that the client does not know.
     private Runnable undoAttempt = () -> {};
+    private String stateForPeer = "";
     private boolean replayDue;
     private boolean canceled;
 
@@ -67,6 +70,7 @@ final class Execution {
         this.dispatch = new Dispatch(session, batch);
         this.recorder = new StatementRecorder(session);
         this.continuity = new Continuity(session, batch);
+        this.startsFree = !state.inConfirmedTransaction();
         this.wasPinned = state.isPinned() && !state.inTransaction();
     }
 
@@ -158,7 +162,8 @@ final class Execution {
         } else if (state.isRollbackUnreported() && !session.awaitsReplay()) {
             countRollback(session.journal().obstacle());
             failure = ProxyErrors.ROLLED_BACK;
-        } else if (canceled && (!state.inTransaction() || session.awaitsReplay())) {
+        } else if (canceled
+                && (!state.inTransaction() || (startsFree && session.backend() == null) || session.awaitsReplay())) {
             failure = ProxyErrors.CANCELED;
         }
         if (failure != null) {
@@ -175,16 +180,43 @@ final class Execution {
             return;
         }
         dispatch.stop();
+        EarlyQuery early = EarlyQuery.of(session, batch, backend);
         if (replayDue || session.awaitsReplay()) {
             replayDue = false;
             replay = new Replay(session, batch, backend);
             phase = Phase.REPLAYING;
+        } else if (backend.hasEarlyQuery() && (canceled || !continuity.mayFollowEarlyQuery())) {
+            backend.awaitEarlyQuery();
+        } else if (state.isBeginUnconfirmed() && !backend.hasEarlyQuery()) {
+            session.repeatBegin(backend);
+        } else if (canceled && startsFree && !batch.endsBlock()) {
+            backend.query("SELECT 'the statement was canceled'::integer", rows -> {}); // Aborts the new block.
+            fail(ProxyErrors.CANCELED);
+        } else if (early != null) {
+            answerEarly(backend, early);
         } else if (continuity.needsBlock(backend)) {
             backend.query("BEGIN", rows -> {});
             phase = Phase.BEGINNING;
         } else {
             send(backend, false);
         }
+    }
+
+    private void answerEarly(Backend backend, EarlyQuery query) {
+        Answer answer = continuity.onSending(backend, false);
+        session.onAttempt(backend);
+        recorder.onAttempt(backend);
+        backend.sendEarly(query);
+        state.setPrepared("", null);
+        if (query.begins()) {
+            state.unconfirmedBegin(query.sql().text());
+        } else {
+            state.onSnapshot(state.snapshot().with(EarlyQuery.ENCODING, EarlyQuery.UTF8));
+        }
+        answer.write(query.completion());
+        recorder.onCompleted(query.sql(), query.tag(), true);
+        reportOrigin(false);
+        sendReady(answer, query.begins() ? TransactionStatus.IN_TRANSACTION : TransactionStatus.IDLE, 0);
     }
 
     private void send(Backend backend, boolean inOwnBlock) {
@@ -208,6 +240,7 @@ final class Execution {
         if (current.obstacle() == null) {
             state.onRollbackReported();
             if (session.journal().isComplete()) {
+                state.unconfirmedBegin(null); // The journal starts with it.
                 session.node().metrics().failovers().recordReplayed();
             }
             phase = Phase.WAITING;
@@ -264,6 +297,10 @@ final class Execution {
     }
 
     private void fail(ErrorResponse error) {
+        batch.requireFailable();
+        if (state.isBeginUnconfirmed()) {
+            state.onTransactionLost();
+        }
         recorder.onFailed(statement());
         error.write(session.client().output());
         batch.onFailed(error);
@@ -294,12 +331,24 @@ final class Execution {
         if (backend.kind() == Backend.Kind.PRIMARY && current.guard().mayCommit()) {
             onCommit(current.guard());
         }
-        if (backend.status() == TransactionStatus.IDLE && !session.isPeer() && state.needsSnapshot()) {
-            backend.query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf)
-                    .map(StateSnapshot::of)
-                    .ifPresent(state::onSnapshot));
-        } else if (session.isPeer()) {
+        if (session.isPeer()) {
             identifyTransaction(current);
+        }
+        if (backend.status() == TransactionStatus.IDLE && state.needsSnapshot() && !batch.isEarly()) {
+            takeSnapshot(current);
+        }
+    }
+
+    /** Reads the session's state. The leader does so for its peer too, which saves that peer a round trip. */
+    private void takeSnapshot(Attempt current) {
+        if (!current.reportedState().isEmpty()) {
+            state.onSnapshot(StateSnapshot.of(current.reportedState()));
+        } else if (!session.isPeer() || (session.login().offersEarlyQueries() && state.isListable())) {
+            current.backend().query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf)
+                    .ifPresent(text -> {
+                        state.onSnapshot(StateSnapshot.of(text));
+                        stateForPeer = text.length() <= LeaderReport.MAX_STATE_BYTES ? text : "";
+                    }));
         }
     }
 
@@ -334,13 +383,25 @@ final class Execution {
 
     private void finish(Attempt current) {
         Backend backend = current.backend();
-        boolean onStandby = backend.kind() == Backend.Kind.STANDBY;
         boolean pinned = state.isPinned() && backend.status() == TransactionStatus.IDLE && !session.isPeer();
         if (pinned && !wasPinned) {
             session.node().metrics().recordPin(state.pins().iterator().next().label());
         }
         current.finish();
-        session.reportProgress(backend, current.effects().within(Effects.INHERITED));
+        session.reportProgress(backend, current.effects().within(Effects.INHERITED), stateForPeer);
+        reportOrigin(backend.kind() == Backend.Kind.STANDBY);
+        if (current.hasOwnError()) {
+            sendReadyAfterOwnError(
+                    backend.status() != TransactionStatus.IDLE, current.guard().waitNanos());
+        } else {
+            sendReady(current.answer(), backend.status(), current.guard().waitNanos());
+        }
+        if (!backend.link().isOpen() && state.inTransaction()) {
+            state.onTransactionLost();
+        }
+    }
+
+    private void reportOrigin(boolean onStandby) {
         if (reportsOrigin()) {
             long seq = onStandby
                     ? Math.max(
@@ -349,15 +410,6 @@ final class Execution {
                     : session.seenSeq();
             session.sendParameter("shareddb.served_by", onStandby ? "follower" : "leader");
             session.sendParameter("shareddb.seq", Long.toString(seq));
-        }
-        if (current.hasOwnError()) {
-            sendReadyAfterOwnError(
-                    backend.status() != TransactionStatus.IDLE, current.guard().waitNanos());
-        } else {
-            sendReady(current, backend.status(), current.guard().waitNanos());
-        }
-        if (!backend.link().isOpen() && state.inTransaction()) {
-            state.onTransactionLost();
         }
     }
 
@@ -384,9 +436,9 @@ final class Execution {
                 commitWaitNanos);
     }
 
-    private void sendReady(@Nullable Attempt answered, TransactionStatus status, long commitWaitNanos) {
-        continuity.onReady(answered, status);
-        if (answered == null && session.backend() == null) {
+    private void sendReady(@Nullable Answer answer, TransactionStatus status, long commitWaitNanos) {
+        continuity.onReady(answer, attempt == null ? batch.effects() : attempt.effects(), status);
+        if (answer == null && session.backend() == null) {
             state.parametersAfterRollback().forEach(session::sendParameter);
         }
         status.write(session.client().output());
@@ -402,13 +454,15 @@ final class Execution {
 
     private void onLost(Attempt lost) {
         ErrorResponse farewell = lost.farewell();
-        boolean executed = !ProxyErrors.NOT_LEADER.equals(farewell);
+        // The leader starts a batch only after it has confirmed the early query before it.
+        boolean executed = farewell == null
+                || !(ProxyErrors.NOT_LEADER.equals(farewell) || lost.backend().hasEarlyQuery());
         // An engine that ends without a word may have crashed because of this batch.
         boolean silent = farewell == null && !lost.guard().wasInterrupted();
         boolean crashed = lost.backend().kind() == Backend.Kind.PEER
                 ? ProxyErrors.ENGINE_CRASHED.equals(farewell)
                 : silent && !lost.backend().link().isClosed();
-        boolean suspect = crashed && lost.effects().has(Effect.READS);
+        boolean suspect = executed && crashed && lost.effects().has(Effect.READS);
         if (suspect) {
             recordCrash(lost);
         }
@@ -430,7 +484,8 @@ final class Execution {
                 && !wrapped
                 && (lost.guard().mayCommit() || lost.guard().mayCommitUnseen());
         boolean orderly = !suspect && !(silent && lost.effects().has(Effect.READS));
-        boolean undoable = executed ? lost.isUndoable() && !lost.effects().has(Effect.ESCAPES) : !state.inTransaction();
+        boolean undoable =
+                executed ? lost.isUndoable() && !lost.effects().has(Effect.ESCAPES) : !state.inConfirmedTransaction();
         if (orderly && !mayHaveCommitted && !wrapped && undoable && batch.isRepeatable()) {
             if (executed) {
                 undoAttempt.run();
@@ -480,7 +535,7 @@ final class Execution {
                 }
                 sendReady(null, TransactionStatus.IDLE, 0);
             }
-            case REPEAT -> retry(!state.inTransaction() && mayHaveRunCode(lost));
+            case REPEAT -> retry(!state.inConfirmedTransaction() && mayHaveRunCode(lost));
             case REPORT_ROLLBACK -> failLost(lost, ProxyCounter.ROLLBACKS, ProxyErrors.ROLLED_BACK);
             case REPORT_UNKNOWN -> {
                 if ((state.inTransaction() && !batch.endsBlock()) || batch.mayOpenBlock()) {

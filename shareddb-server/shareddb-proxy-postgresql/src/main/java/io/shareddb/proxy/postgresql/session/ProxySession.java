@@ -14,7 +14,6 @@ import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Frame;
-import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
@@ -25,6 +24,7 @@ import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SessionActivity;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +144,8 @@ public final class ProxySession {
             return false;
         }
         if (!nextBatch.gather()) {
-            return (opening != null || (reconnectDue && session.backend() == null)) && open();
+            boolean due = reconnectDue || state.isBeginUnconfirmed();
+            return (opening != null || (due && session.backend() == null)) && open();
         }
         stopOpening();
         phaseStartNanos = System.nanoTime();
@@ -168,6 +169,10 @@ public final class ProxySession {
         }
         if (backend != null && !session.isGreeted()) {
             session.greet(backend);
+        } else if (backend != null && state.isBeginUnconfirmed()) {
+            session.repeatBegin(backend);
+        } else if (failure != null && state.isBeginUnconfirmed()) {
+            state.onTransactionLost();
         }
         return true;
     }
@@ -191,15 +196,10 @@ public final class ProxySession {
                 return;
             }
             link.consume(frame);
-            if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE) {
-                session.forwardNotification(backend, frame);
-            } else if (frame.type() == LeaderReport.TYPE) {
-                session.readReport(backend, frame);
-            } else if (frame.type() == BackendMessages.ERROR_RESPONSE
-                    && frame.error().isFatal()) {
+            if (frame.type() == BackendMessages.ERROR_RESPONSE && frame.error().isFatal()) {
                 onFarewell(backend, frame.error());
             } else {
-                backend.onInternalResponse(frame);
+                session.onOtherMessage(backend, frame);
             }
         }
         if (!link.isOpen()) {
@@ -283,12 +283,19 @@ public final class ProxySession {
             Backend backend = running.backend();
             running.guard().onInterrupt();
             cancellation = backend.kind() == Backend.Kind.PEER
-                    ? session.node()
-                            .connector()
-                            .cancel(session.loop(), backend.link().channel().remoteAddress(), backend.key())
+                    ? cancelOnLeader(backend)
                     : session.node().engine().cancel(backend.key().processId());
         }
         return cancellation.whenComplete((signaled, failure) -> session.pump().runLater());
+    }
+
+    /** Sends the request once it can no longer hit an early query instead of the batch. */
+    private CompletableFuture<Boolean> cancelOnLeader(Backend leader) {
+        SocketAddress address = leader.link().channel().remoteAddress();
+        return leader.earlyOutcome()
+                .thenCompose(confirmed -> confirmed
+                        ? session.node().connector().cancel(session.loop(), address, leader.key())
+                        : CompletableFuture.completedFuture(false));
     }
 
     /** Ends the session after its current batch. */
