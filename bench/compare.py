@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Compares Shared DB with its peers: throughput, p99 latency, and the pause and the errors of a failover.
+"""Compares Shared DB with its peers: throughput, p99 latency, CPU time, and the pause and the errors of a failover.
 
 Each round runs a workload once against every target, in rotating order. README.md describes the systems and the
 packages that they need. The results are Markdown tables on standard output.
@@ -11,33 +11,44 @@ import importlib
 import itertools
 import os
 import pathlib
+import sys
 import threading
 import time
 
 import report
-from harness import CHECKOUT, Testbed, pause_trees, run, say
+from harness import BENCH, Testbed, cpu_seconds, current_commit, pause_trees, say
 
 FAMILIES = ("mysql", "postgresql", "mongodb")
 WRITERS = 4  # for each target, during a fault
 WRITE_INTERVAL_SECONDS = 0.02
 RETRY_SECONDS = 0.1
+WARM_UP_RUN_SECONDS = 3
 
 
 def warm_up(family, targets, cases, seconds):
-    """Lets the JVMs compile their code. The other systems only need to start their threads."""
+    """Runs each case on each target. A target on a JVM repeats them for `seconds`, so that its code is compiled."""
     for target in targets:
-        family.run(target.port(), *cases[-1], 1)
-    runs = itertools.cycle(itertools.product(cases, [target for target in targets if target.runs_on_jvm]))
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        case, target = next(runs)
-        family.run(target.port(), *case, 4)
+        runs = max(len(cases), seconds // WARM_UP_RUN_SECONDS if target.runs_on_jvm else 0)
+        for case in itertools.islice(itertools.cycle(cases), runs):
+            family.run(target.port(), *case, WARM_UP_RUN_SECONDS)
+        target.system.catch_up()
 
 
 def load_data(family, targets):
     for target in {target.system: target for target in reversed(targets)}.values():
         family.load(target.system)
         target.system.catch_up()
+
+
+def measure_run(family, target, case, seconds):
+    port, pids = target.port(), target.system.pids()
+    before = cpu_seconds(*pids)
+    sample = family.run(port, *case, seconds)
+    target.system.catch_up()  # Otherwise the next target would pay for this one's replicas.
+    used = cpu_seconds(*pids) - before
+    if target.port() != port:
+        raise RuntimeError(f"{target.name}: the leader changed during a measurement")
+    return sample._replace(cpu_ms=used * 1000 / sample.transactions)
 
 
 def measure_throughput(family, targets, cases, options):
@@ -50,11 +61,7 @@ def measure_throughput(family, targets, cases, options):
     for number, case in itertools.product(range(options.rounds), cases):
         first = number % len(targets)
         for target in targets[first:] + targets[:first]:
-            port = target.port()
-            sample = family.run(port, *case, options.seconds)
-            target.system.catch_up()  # Otherwise the next target would pay for this one's replicas.
-            if target.port() != port:
-                raise RuntimeError(f"{target.name}: the leader changed during a measurement")
+            sample = measure_run(family, target, case, options.seconds)
             samples[case, target.name].append(sample)
             say(f"round {number + 1}, {case[0]}, {case[1]} connections, {target.name}: {sample.rate:.0f}/s")
     return samples
@@ -137,21 +144,32 @@ def family_class(name):
     return importlib.import_module(f"{name}_systems").Family
 
 
+def matches(case, name):
+    return name in (case[0], f"{case[0]}:{case[1]}")
+
+
 def compare(name, commit, options):
     with Testbed() as testbed:
         say(f"starting the systems of the family {name}")
         family = family_class(name)(testbed, options.engine_binary)
         targets = family.targets(options.baseline)
-        cases = [case for case in family.CASES if case[0] in (options.workloads or [case[0]])]
-        samples = measure_throughput(family, targets, cases, options) if options.rounds and cases else {}
+        if unknown := [text for text in options.without if not any(text in target.name for target in targets)]:
+            sys.exit(f"--without: the family {name} has no target {', '.join(unknown)}")
+        targets = [target for target in targets if not any(text in target.name for text in options.without)]
+        cases = [case for case in family.CASES if any(matches(case, w) for w in options.workloads or [case[0]])]
+        samples = measure_throughput(family, targets, cases, options) if options.rounds else {}
         outcomes = measure_failover(testbed, family, targets, options)
-    parts = {f"{options.rounds} rounds of {options.seconds} s": samples, f"{options.faults} faults": outcomes}
-    caption = (f"Commit `{commit}`, {family.version()}, {len(os.sched_getaffinity(0))} cores."
-               f" Medians of {', and of '.join(text for text, measured in parts.items() if measured)}.")
-    results = report.Results([target.name for target in targets], samples, outcomes, caption)
-    print(results.table(), flush=True)
+    results, sections = report.Results([target.name for target in targets], samples, outcomes), {}
+    caption = f"Commit `{commit}`, {family.version()}, {len(os.sched_getaffinity(0))} cores. Medians and ranges of"
+    if samples:
+        sections[f"{name} load"] = (f"{results.load_table()}\n{caption} {options.rounds} rounds of {options.seconds} s,"
+                                    f" after {options.warm_up} s of warm-up.\n")
+    if outcomes:
+        sections[f"{name} failover"] = f"{results.failover_table()}\n{caption} {options.faults} faults.\n"
+    print(*sections.values(), sep="\n", flush=True)
     if options.publish:
-        report.publish(name, results)
+        (BENCH / f"{name}.svg").write_text(results.svg())
+        report.publish(sections)
 
 
 def parse_options():
@@ -161,11 +179,14 @@ def parse_options():
         parser.add_argument(name, type=int, default=default, metavar="N", help=f"{text} (default: {default})")
 
     parser.add_argument("families", nargs="*", metavar="FAMILY", help=f"{', '.join(FAMILIES)} (default: all)")
-    number("--warm-up", 180, "the seconds of load on Shared DB before the first round")
+    number("--warm-up", 120, "the seconds of load on each target of Shared DB before the first round")
     number("--rounds", 5, "the runs for each target and case; 0 omits the throughput")
-    number("--seconds", 2, "the duration of one run")
+    number("--seconds", 10, "the duration of one run")
     number("--faults", 3, "the faults of each kind for each system; 0 omits the failovers")
-    parser.add_argument("--workloads", nargs="+", metavar="NAME", help="as in the tables of README.md (default: all)")
+    parser.add_argument("--workloads", nargs="+", default=[], metavar="NAME[:CONNECTIONS]",
+                        help="for example insert or insert:16 (default: all)")
+    parser.add_argument("--without", nargs="+", default=[], metavar="TEXT",
+                        help="omit the targets whose name contains a text, for example Galera or leader")
     parser.add_argument("--engine-binary", type=pathlib.Path, metavar="PATH",
                         help="the mariadbd, postgres or mongod of one family (default: the installed one)")
     parser.add_argument("--baseline", type=pathlib.Path, metavar="DIRECTORY",
@@ -177,22 +198,16 @@ def parse_options():
     if options.engine_binary and len(options.families) != 1:
         parser.error("--engine-binary needs exactly one family")
     for name in (options.families or FAMILIES) if options.workloads else ():
-        known = dict.fromkeys(workload for workload, _ in family_class(name).CASES)
-        if not known.keys() >= set(options.workloads):
-            parser.error(f"--workloads: the family {name} has only {', '.join(known)}")
+        known = family_class(name).CASES
+        if not all(any(matches(case, workload) for case in known) for workload in options.workloads):
+            parser.error(f"--workloads: the family {name} has only " + ", ".join(f"{w}:{n}" for w, n in known))
     if options.baseline and not (options.baseline / "shareddb").is_file():
         parser.error(f"--baseline: {options.baseline} is not a checkout of Shared DB")
     if not options.rounds and not options.faults:
         parser.error("--rounds and --faults cannot both be 0")
-    if options.publish and (options.baseline or options.workloads or not options.rounds or not options.faults):
-        parser.error("--publish needs all workloads, faults and peers")
+    if options.publish and (options.baseline or options.rounds < 3 or options.seconds < 10):
+        parser.error("--publish needs the peers, and at least 3 rounds of 10 seconds")
     return options
-
-
-def current_commit():
-    """Marks a commit with uncommitted changes, unless they are only in documents and charts."""
-    changed = run("git", "status", "--porcelain", "--untracked-files=no", "--", ":!*.md", ":!*.svg", cwd=CHECKOUT)
-    return run("git", "rev-parse", "--short=8", "HEAD", cwd=CHECKOUT).strip() + "-dirty" * bool(changed)
 
 
 def main():

@@ -249,6 +249,9 @@ class Cluster:
     def port(self):
         return self.leader().port
 
+    def pids(self):
+        return [node.pid for node in self.nodes]
+
     def engine_binary(self):
         return os.readlink(f"/proc/{self.nodes[0].engine_pid}/exe")
 
@@ -307,6 +310,9 @@ class Engine:
 
     engine_pid = pid
 
+    def pids(self):
+        return [self.pid]
+
     @staticmethod
     def _install_mariadb(binary, command, data):
         """Creates the system tables without mariadb-install-db, which the packaged engine lacks. Returns options."""
@@ -352,24 +358,26 @@ class HAProxy:
                 timeout client 10m
                 timeout server 10m
                 bind {HOST}:{self.port}\n""" + "".join(f"{line}\n" for line in lines))
-        testbed.spawn(config.stem, [require_program("haproxy"), "-db", "-f", config])
+        self.pid = testbed.spawn(config.stem, [require_program("haproxy"), "-db", "-f", config]).pid
         testbed.wait_for("HAProxy", lambda: is_listening(self.port))
 
 
 class Sample(typing.NamedTuple):
+    transactions: int
     rate: float  # transactions per second
     p99_ms: float
+    cpu_ms: float | None = None  # of all servers for each transaction; a client cannot measure it
 
     @staticmethod
     def of(rate, latencies_ms):
-        return Sample(rate, sorted(latencies_ms)[len(latencies_ms) * 99 // 100])
+        return Sample(len(latencies_ms), rate, sorted(latencies_ms)[len(latencies_ms) * 99 // 100])
 
 
 class Target(typing.NamedTuple):
     """A way to reach a system. The ports are functions, because the leader of a cluster can change."""
 
     name: str
-    system: object  # has `port` and `catch_up`, and for a failover also `leader` and `recover`
+    system: object  # has `port`, `pids` and `catch_up`, and for a failover also `leader` and `recover`
     port: typing.Callable[[], int]
     failover_ports: typing.Callable[[], list] | None  # the ports that a client tries in turn; None without a failover
 
@@ -404,6 +412,27 @@ def process_trees(*pids):
     for parent in found:
         found += [pid for pid in parents if parents[pid] == parent and pid not in found]
     return found
+
+
+def cpu_seconds(*pids):
+    """Returns the user and system time of processes and their descendants, including those that have exited."""
+    ticks = 0
+    for pid in process_trees(*pids):
+        with contextlib.suppress(OSError):  # the process has just exited
+            ticks += sum(map(int, _stat(pid)[11:15]))
+    return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def require_equal_settings(name, actual, expected):
+    if different := [f"{key}={actual[key]} (expected: {value})" for key, value in expected.items()
+                     if actual[key] != value]:
+        raise RuntimeError(f"{name} runs with {', '.join(different)}")
+
+
+def current_commit():
+    """Marks a commit with uncommitted changes, unless they are only in documents and charts."""
+    changed = run("git", "status", "--porcelain", "--untracked-files=no", "--", ":!*.md", ":!*.svg", cwd=CHECKOUT)
+    return run("git", "rev-parse", "--short=8", "HEAD", cwd=CHECKOUT).strip() + "-dirty" * bool(changed)
 
 
 def _signal_trees(pids, number):

@@ -100,7 +100,11 @@ class Plain:
         admin = self.leader().client.admin
         admin.command("createUser", USER, pwd=PASSWORD, roles=["root"])
         admin.command("setDefaultRWConcern", defaultWriteConcern={"w": "majority"})
-        self.port = HAProxy(testbed, [f"server primary {HOST}:{self.leader().port}"]).port
+        self._proxy = HAProxy(testbed, [f"server primary {HOST}:{self.leader().port}"])
+        self.port = self._proxy.port
+
+    def pids(self):
+        return [server.pid for server in (self._proxy, *self.nodes)]
 
     def connect(self, ports=None, **options):
         """Ignores the ports, because the driver discovers the primary itself."""

@@ -7,9 +7,18 @@ import re
 import pymysql
 
 from harness import (CHECKOUT, CLIENT_TIMEOUT_SECONDS, HOST, PASSWORD, TABLE_ROWS, USER, Cluster, Engine, HAProxy,
-                     Sample, Target, node_targets, require_program, run, sql)
+                     Sample, Target, node_targets, require_equal_settings, require_program, run, sql)
 
 GALERA_LIBRARY = "/usr/lib/galera/libgalera_smm.so"
+# The peers copy these settings from Shared DB's engine, because they affect the cost of a statement.
+SHARED_SETTINGS = ("character_set_server", "collation_server", "innodb_buffer_pool_size", "innodb_log_file_size",
+                   "performance_schema", "binlog_row_image", "binlog_row_metadata", "binlog_checksum",
+                   "binlog_annotate_row_events", "binlog_file_cache_size", "max_binlog_size")
+
+
+def engine_settings(port):
+    [values] = sql(port, "SELECT " + ", ".join(f"@@global.{name}" for name in SHARED_SETTINGS))
+    return dict(zip(SHARED_SETTINGS, values))
 
 
 def status(port, name):
@@ -30,15 +39,19 @@ class SemiSync:
     REPLICA = ["--rpl-semi-sync-slave-enabled=1", "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=2",
                "--log-slave-updates", "--slave-parallel-threads=4", "--slave-parallel-mode=optimistic"]
 
-    def __init__(self, testbed, binary):
-        self._source = Engine(testbed, binary, "source", self.SOURCE)
-        self._replicas = [Engine(testbed, binary, f"replica{number}", self.REPLICA) for number in (1, 2)]
+    def __init__(self, testbed, binary, options):
+        self._source = Engine(testbed, binary, "source", options + self.SOURCE)
+        self._replicas = [Engine(testbed, binary, f"replica{number}", options + self.REPLICA) for number in (1, 2)]
         for replica in self._replicas:
             sql(replica.port, f"CHANGE MASTER TO master_host='{HOST}', master_port={self._source.port},"
                               f" master_user='{USER}', master_password='{PASSWORD}', master_use_gtid=slave_pos,"
                               " master_ssl=0; START SLAVE")
         testbed.wait_for("the replicas", lambda: status(self._source.port, "Rpl_semi_sync_master_clients") == "2")
-        self.port = HAProxy(testbed, [f"server source {HOST}:{self._source.port}"]).port
+        self._proxy = HAProxy(testbed, [f"server source {HOST}:{self._source.port}"])
+        self.port = self._proxy.port
+
+    def pids(self):
+        return [server.pid for server in (self._proxy, self._source, *self._replicas)]
 
     def catch_up(self):
         if (unacknowledged := status(self._source.port, "Rpl_semi_sync_master_no_tx")) != "0":
@@ -52,18 +65,22 @@ class SemiSync:
 class Galera:
     """Three durable nodes without a binlog, with Galera's default timing. HAProxy sends all clients to one node."""
 
-    def __init__(self, testbed, binary):
+    def __init__(self, testbed, binary, options):
         self._testbed = testbed
-        self._nodes = [Engine(testbed, binary, f"galera{number}", unprivileged=True) for number in (1, 2, 3)]
+        self._nodes = [Engine(testbed, binary, f"galera{number}", options, unprivileged=True) for number in (1, 2, 3)]
         sql(self.leader().port, f"CREATE USER haproxy@'{HOST}'")
         self._addresses = {node: [f"{HOST}:{testbed.next_port()}" for _ in range(3)] for node in self._nodes}
         for node in self._nodes:
             node.stop()
             self._start(node, *["--wsrep-new-cluster"] * (node is self.leader()))
-        self.port = HAProxy(testbed, ["option mysql-check user haproxy post-41", HAProxy.CHECKS, *(
+        self._proxy = HAProxy(testbed, ["option mysql-check user haproxy post-41", HAProxy.CHECKS, *(
             f"server {node.name} {HOST}:{node.port}{'' if node is self.leader() else ' backup'}"
-            for node in self._nodes)]).port
+            for node in self._nodes)])
+        self.port = self._proxy.port
         self._await_proxy()
+
+    def pids(self):
+        return [server.pid for server in (self._proxy, *self._nodes)]
 
     def _start(self, node, *options):
         group, incremental, snapshot = self._addresses[node]
@@ -127,7 +144,12 @@ class Family:
         ours = node_targets("Shared DB", cluster("cluster", CHECKOUT))
         if baseline:
             return node_targets("Baseline", cluster("baseline", baseline)) + ours
-        semi_sync, galera, single = (system(self._testbed, self._binary) for system in (SemiSync, Galera, Engine))
+        settings = engine_settings(ours[0].port())
+        options = [f"--{name}={value}" for name, value in settings.items()]
+        peers = [system(self._testbed, self._binary, options=options) for system in (SemiSync, Galera, Engine)]
+        for peer in peers:
+            require_equal_settings(type(peer).__name__, engine_settings(peer.port), settings)
+        semi_sync, galera, single = peers
         return [Target.of("Semi-sync", semi_sync), Target.of("Galera", galera, fails_over=True), *ours,
                 Target.of("One server", single)]
 
@@ -141,8 +163,8 @@ class Family:
     @staticmethod
     def run(port, workload, connections, seconds):
         output = sysbench(port, workload, f"--threads={connections}", f"--time={seconds}", "--percentile=99", "run")
-        figures = re.search(r"transactions: +\d+ +\((\S+) per sec.*percentile: +(\S+)", output, re.DOTALL)
-        return Sample(*map(float, figures.groups()))
+        figures = re.search(r"transactions: +(\d+) +\((\S+) per sec.*percentile: +(\S+)", output, re.DOTALL)
+        return Sample(int(figures[1]), float(figures[2]), float(figures[3]))
 
     @staticmethod
     def prepare_fault(system):

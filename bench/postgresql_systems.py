@@ -15,12 +15,13 @@ import urllib.request
 import psycopg2
 
 from harness import (CHECKOUT, CLIENT_TIMEOUT_SECONDS, HOST, PASSWORD, USER, Cluster, HAProxy, Sample, Target,
-                     kill_trees, node_targets, require_program, run, unprivileged_directory)
+                     kill_trees, node_targets, require_equal_settings, require_program, run, unprivileged_directory)
 
 INSERT = "INSERT INTO inserts (client, payload) VALUES (:client_id, repeat('x', 100));\n"
 PATRONI_LOOP_SECONDS = 10
 # Patroni copies these settings from Shared DB's engine, because they affect the cost of a write.
-SHARED_SETTINGS = ("shared_buffers", "max_wal_size", "checkpoint_timeout", "wal_compression", "wal_log_hints")
+SHARED_SETTINGS = ("shared_buffers", "max_wal_size", "checkpoint_timeout", "wal_compression", "wal_log_hints",
+                   "wal_level", "wal_keep_size", "max_connections", "shared_preload_libraries")
 ACCESS_RULES = [f"host {database} all {HOST}/32 scram-sha-256" for database in ("all", "replication")]
 
 
@@ -52,6 +53,10 @@ def try_sql(port, statement):
         return []
 
 
+def engine_settings(port):
+    return {name: sql(port, f"SHOW {name}")[0] for name in SHARED_SETTINGS}
+
+
 def standby_states(port):
     return try_sql(port, "SELECT sync_state FROM pg_stat_replication WHERE state = 'streaming' ORDER BY 1")
 
@@ -69,10 +74,6 @@ class SharedDb(Cluster):
         super().__init__(testbed, name, checkout, engine_binary=programs / "postgres", cache_classes=False,
                          environment={"ENGINE_FAMILY": "postgresql", "DB_USER": USER, **settings})
 
-    def engine_settings(self):
-        port = self.leader().port
-        return {name: sql(port, f"SHOW {name}")[0] for name in SHARED_SETTINGS}
-
 
 class PatroniNode:
     """A Patroni process and its PostgreSQL server. The timing has Patroni's defaults."""
@@ -85,13 +86,14 @@ class PatroniNode:
             "scope": "bench", "name": name, "etcd3": {"host": f"{HOST}:{etcd_port}"}, "watchdog": {"mode": "off"},
             "restapi": {"listen": f"{HOST}:{self.api_port}", "connect_address": f"{HOST}:{self.api_port}"},
             "bootstrap": {
-                "dcs": {"synchronous_mode": True, "synchronous_mode_strict": True},
-                "initdb": ["data-checksums", "no-locale", {"encoding": "UTF8"}]},
+                "dcs": {"synchronous_mode": True, "synchronous_mode_strict": True,
+                        "postgresql": {"parameters": settings}},
+                "initdb": ["data-checksums", {"locale": "C.UTF-8"}, {"encoding": "UTF8"}]},
             "postgresql": {
                 "listen": f"{HOST}:{self.port}", "connect_address": f"{HOST}:{self.port}", "bin_dir": str(programs),
                 "data_dir": str(self._directory / "data"), "use_pg_rewind": True, "pg_hba": ACCESS_RULES,
                 "basebackup": {"checkpoint": "fast"},
-                "parameters": settings | {"unix_socket_directories": str(self._directory)},
+                "parameters": {"unix_socket_directories": str(self._directory)},
                 "authentication": {"superuser": {"username": USER, "password": PASSWORD},
                                    "replication": {"username": "replicator", "password": PASSWORD}}}})
 
@@ -131,19 +133,24 @@ class Patroni:
 
     def __init__(self, testbed, programs, settings):
         self._testbed, etcd_port = testbed, testbed.next_port()
-        self._start_etcd(etcd_port)
+        self._etcd = self._start_etcd(etcd_port)
         self.nodes = [PatroniNode(testbed, f"patroni{number}", programs, settings, etcd_port) for number in (1, 2, 3)]
         for node in self.nodes:
             node.start()
             testbed.callback(node.stop)  # before etcd, for which Patroni would wait
             self.leader()
-        self.port = HAProxy(testbed, ["option httpchk GET /primary", HAProxy.CHECKS, *(
-            f"server {node.name} {HOST}:{node.port} port {node.api_port}" for node in self.nodes)]).port
+        self._proxy = HAProxy(testbed, ["option httpchk GET /primary", HAProxy.CHECKS, *(
+            f"server {node.name} {HOST}:{node.port} port {node.api_port}" for node in self.nodes)])
+        self.port = self._proxy.port
         self.wait_until_ready()
+        require_equal_settings("Patroni", engine_settings(self.port), settings)
+
+    def pids(self):
+        return [self._proxy.pid, self._etcd.pid, *(pid for node in self.nodes for pid in (node.pid, node.engine_pid))]
 
     def _start_etcd(self, port):
         client_url, peer_url = f"http://{HOST}:{port}", f"http://{HOST}:{self._testbed.next_port()}"
-        self._testbed.spawn("etcd", [
+        return self._testbed.spawn("etcd", [
             "etcd", "--data-dir", self._testbed.directory / "etcd", "--listen-client-urls", client_url,
             "--advertise-client-urls", client_url, "--listen-peer-urls", peer_url])
 
@@ -192,32 +199,36 @@ class Family:
 
     def __init__(self, testbed, binary):
         installed = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres"), default="postgres")
-        self._testbed, self._programs = testbed, require_program(binary or installed).resolve().parent
+        self._testbed, self.programs = testbed, require_program(binary or installed).resolve().parent
         self._insert = testbed.directory / "insert.sql"
         self._insert.write_text(INSERT)
 
     def version(self):
-        return "PostgreSQL " + run(self._programs / "postgres", "--version").split()[2]
+        return "PostgreSQL " + run(self.programs / "postgres", "--version").split()[2]
 
     def targets(self, baseline):
-        cluster = SharedDb(self._testbed, self._programs)
+        cluster = SharedDb(self._testbed, self.programs)
         ours = node_targets("Shared DB", cluster)
         if baseline:
-            return node_targets("Baseline", SharedDb(self._testbed, self._programs, "baseline", baseline)) + ours
-        patroni = Patroni(self._testbed, self._programs, cluster.engine_settings())
+            return node_targets("Baseline", SharedDb(self._testbed, self.programs, "baseline", baseline)) + ours
+        patroni = Patroni(self._testbed, self.programs, engine_settings(cluster.port))
         return [Target.of("Patroni", patroni, fails_over=True), *ours]
 
     def _pgbench(self, port, *arguments):
-        return run(self._programs / "pgbench", *arguments, connection_string(port))
+        return run(self.programs / "pgbench", *arguments, connection_string(port))
 
     def load(self, system):
         self._pgbench(system.port, "--initialize", "--quiet", "--scale=16")
+        self.create_inserts(system)
+
+    @staticmethod
+    def create_inserts(system):
         sql(system.port, "DROP TABLE IF EXISTS inserts;"
                          " CREATE TABLE inserts (id bigserial PRIMARY KEY, client int, payload text)")
 
     def run(self, port, workload, connections, seconds):
         """Repeats the run for longer if the logins, which pgbench counts as part of its duration, leave too little."""
-        directory = self._testbed.directory
+        directory, transactions = self._testbed.directory, 0
         for duration in itertools.count(seconds + connections // 32, 2):
             output = self._pgbench(
                 port, f"--file={self._insert}" if workload == "insert" else f"--builtin={workload}", "--no-vacuum",
@@ -225,9 +236,10 @@ class Family:
             [log] = directory.glob("latencies.*")
             latencies = [int(line.split()[2]) / 1000 for line in log.read_text().splitlines()]
             log.unlink()
+            transactions += len(latencies)
             rate = re.search(r"tps = (\S+)", output)
             if rate and len(latencies) / float(rate[1]) > seconds / 2:
-                return Sample.of(float(rate[1]), latencies)
+                return Sample.of(float(rate[1]), latencies)._replace(transactions=transactions)
 
     @staticmethod
     def prepare_fault(system):

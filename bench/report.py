@@ -1,9 +1,8 @@
-"""Turns the measurements of compare.py into a Markdown table and an SVG chart.
+"""Turns measurements into Markdown tables and SVG charts.
 
-Every figure is a median. A ratio is computed within each round first, so that a slow phase of the machine affects both
-of its sides.
+Every figure is a median with its range. A ratio is computed within each round first, so that a slow phase of the
+machine affects both of its sides.
 """
-import re
 import typing
 from statistics import median
 
@@ -23,7 +22,23 @@ class Outcome(typing.NamedTuple):
 
 
 def _rounded(value):
-    return f"{value:,.0f}" if value >= 9.95 else f"{value:.1f}"
+    return f"{value:,.0f}" if value >= 9.95 else f"{value:#.2g}"
+
+
+def summary(values, show=_rounded, unit=""):
+    """Returns the median and the range, as in "12 ms (9.5-14)"."""
+    values = list(values)
+    return f"{show(median(values))}{unit} ({show(min(values))}-{show(max(values))})"
+
+
+def ratio_summary(values):
+    return summary(values, "{:.2f}".format)
+
+
+def table(header, rows):
+    lines = ["| " + " | ".join(row) + " |" for row in (header, *rows)]
+    lines.insert(1, "|---|" + "--:|" * (len(header) - 1))
+    return "\n".join([*lines, ""])
 
 
 def _text(x, y, content, attributes=""):
@@ -31,44 +46,58 @@ def _text(x, y, content, attributes=""):
 
 
 class Results:
-    """The samples by case and target, and the outcomes by fault and target. Ratios refer to the first target."""
+    """The samples by case and target, and the outcomes by fault and target."""
 
-    def __init__(self, targets, samples, outcomes, caption):
-        self._targets, self._samples, self._outcomes, self._caption = targets, samples, outcomes, caption
+    def __init__(self, targets, samples, outcomes):
+        self._targets, self._samples, self._outcomes = targets, samples, outcomes
         self._cases = list(dict.fromkeys(case for case, _ in samples))
 
+    def _reference(self, target):
+        """Returns the target to which a ratio refers: the baseline's node in the same role, or else the first one."""
+        baseline = target.replace("Shared DB", "Baseline")
+        return baseline if baseline.startswith("Baseline") and baseline in self._targets else self._targets[0]
+
     def _ratios(self, case, target):
-        pairs = zip(self._samples[case, target], self._samples[case, self._targets[0]])
+        pairs = zip(self._samples[case, target], self._samples[case, self._reference(target)])
         return [sample.rate / reference.rate for sample, reference in pairs]
 
     def _throughput(self, case, target):
-        samples = self._samples[case, target]
-        rate = (f"{median(sample.rate for sample in samples):,.0f}/s" if target == self._targets[0]
-                else f"{median(self._ratios(case, target)):.2f}")
-        return f"{rate} ({_rounded(median(sample.p99_ms for sample in samples))} ms)"
+        if target == self._reference(target):
+            return summary((sample.rate for sample in self._samples[case, target]), unit="/s")
+        return ratio_summary(self._ratios(case, target))
+
+    def _latency(self, case, target):
+        return summary(sample.p99_ms for sample in self._samples[case, target])
+
+    def _cpu_time(self, case, target):
+        return summary(sample.cpu_ms for sample in self._samples[case, target])
 
     def _failover(self, fault, target):
         outcomes = self._outcomes.get((fault, target))
         if not outcomes:
             return "No failover"
-        return f"{_rounded(median(o.pause for o in outcomes))} s ({median(o.errors for o in outcomes):.0f})"
+        return f"{summary((o.pause for o in outcomes), unit=' s')}, {median(o.errors for o in outcomes):.0f} errors"
 
-    def table(self):
-        rows = [["**Throughput (p99 latency)**", *[""] * len(self._targets)]] if self._cases else []
-        rows += [[f"`{case[0]}`, {case[1]}", *(self._throughput(case, target) for target in self._targets)]
-                 for case in self._cases]
-        if self._outcomes:
-            rows.append(["**Failover pause (client errors)**", *[""] * len(self._targets)])
-            rows += [[fault, *(self._failover(fault, target) for target in self._targets)] for fault in FAULTS]
-        lines = ["| " + " | ".join(row) + " |" for row in (["Workload, connections", *self._targets], *rows)]
-        lines.insert(1, "|---|" + "--:|" * len(self._targets))
-        return "\n".join([*lines, "", self._caption, ""])
+    def load_table(self):
+        rows = []
+        for title, cell in (("Throughput", self._throughput), ("p99 latency, ms", self._latency),
+                            ("CPU time per transaction, ms", self._cpu_time)):
+            rows.append([f"**{title}**", *[""] * len(self._targets)])
+            rows += [[f"`{case[0]}`, {case[1]}", *(cell(case, target) for target in self._targets)]
+                     for case in self._cases]
+        return table(["Workload, connections", *self._targets], rows)
+
+    def failover_table(self):
+        return table(["Failover pause", *self._targets],
+                     [[fault, *(self._failover(fault, target) for target in self._targets)] for fault in FAULTS])
 
     def _panels(self):
         """Returns the title, the values by target and the end of the axis for each panel."""
         ratios = {case: {target: self._ratios(case, target) for target in self._targets} for case in self._cases}
         panels = [(f"{workload}, {count} connection{'s' * (count != 1)}", values, 2)
                   for (workload, count), values in ratios.items()]
+        if not self._outcomes:
+            return panels
         longest = max(outcome.pause for outcomes in self._outcomes.values() for outcome in outcomes)
         for fault in FAULTS:
             pauses = {target: [outcome.pause for outcome in self._outcomes.get((fault, target), ())]
@@ -78,7 +107,8 @@ class Results:
 
     def svg(self):
         panels, height = self._panels(), len(self._targets) * ROW_HEIGHT + 38
-        shapes = [_text(0, 16, "Throughput as a ratio to the first row, and the pause of a failover", BOLD),
+        heading = "Throughput as a ratio to the first row" + ", and the pause of a failover" * bool(self._outcomes)
+        shapes = [_text(0, 16, heading, BOLD),
                   _text(0, 34, "Bars show the median, and lines show the range. Ratios above 2 are cut off.")]
         for number, (title, values, limit) in enumerate(panels):
             left, top = LEFT + number % PANELS_PER_ROW * PANEL_WIDTH, TOP + number // PANELS_PER_ROW * height
@@ -103,9 +133,12 @@ def _bar(left, y, values, limit, color):
             _text(left + high + 5, y + 11, f"{median(values):.2f}")]
 
 
-def publish(family, results):
-    """Writes the family's chart, and replaces everything in README.md from that chart to the next heading."""
-    (BENCH / f"{family}.svg").write_text(results.svg())
+def publish(sections):
+    """Writes each text into README.md, between the comments <!-- NAME --> and <!-- end -->."""
     page = BENCH / "README.md"
-    section = re.compile(rf"(\]\({family}\.svg\)\n\n).*?(?=^#)", re.DOTALL | re.MULTILINE)
-    page.write_text(section.sub(lambda found: f"{found[1]}{results.table()}\n", page.read_text()))
+    content = page.read_text()
+    for name, text in sections.items():
+        marker = f"<!-- {name} -->"
+        start = content.index(marker) + len(marker)
+        content = f"{content[:start]}\n\n{text}\n{content[content.index('<!-- end -->', start):]}"
+    page.write_text(content)
