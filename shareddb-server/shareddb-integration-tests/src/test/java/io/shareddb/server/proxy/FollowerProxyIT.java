@@ -164,7 +164,7 @@ class FollowerProxyIT {
     void readOnlyTransactionUsesTheLeaderOnlyIfTheEngineLags() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-statement.execute("SET shareddb_local_transactions = ON");
+            statement.execute("SET shareddb_local_transactions = ON");
             connection.setReadOnly(true);
             connection.setAutoCommit(false);
             assertThat(servingEngine(connection)).isEqualTo("follower");
@@ -189,7 +189,7 @@ statement.execute("SET shareddb_local_transactions = ON");
                     "CREATE VIEW test.adding AS SELECT test.add_row()");
         }
         try (Connection connection = follower.connect()) {
-connection.createStatement().execute("SET shareddb_local_transactions = ON");
+            connection.createStatement().execute("SET shareddb_local_transactions = ON");
             connection.setReadOnly(true);
             connection.setReadOnly(false);
             assertThat(ProxyEngine.queryValue(connection, "SELECT * FROM adding"))

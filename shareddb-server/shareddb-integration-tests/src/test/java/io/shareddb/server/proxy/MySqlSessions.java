@@ -158,7 +158,8 @@ final class MySqlSessions implements SessionFamily {
                                 .with(Capability.MULTI_STATEMENTS)
                                 .without(Capability.SESSION_TRACK)));
         if (replay) { // These sessions use both options.
- assertThat(session.query("SET shareddb_local_transactions = ON").get(0)).startsWith("OK");
+            assertThat(session.query("SET shareddb_local_transactions = ON").get(0))
+                    .startsWith("OK");
             assertThat(session.query("SET shareddb_transaction_replay = ON").get(0))
                     .startsWith("OK");
         }

@@ -16,14 +16,13 @@ import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
+import io.shareddb.proxy.mysql.state.DeferredBegin;
 import io.shareddb.proxy.mysql.state.LostState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import io.shareddb.proxy.mysql.state.DeferredBegin;
-import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -168,7 +168,9 @@ public final class LocalTransactions {
                     isReported() && !state.inTransaction() && !state.lost().any() ? backend : null);
         } else if (!isReported()) {
             local.snapshot(Snapshot.NONE);
-        } else if ((readRows || use == TransactionUse.QUERY) && use != TransactionUse.INDEPENDENT && state.hasIsolation("REPEATABLE")) {
+        } else if ((readRows || use == TransactionUse.QUERY)
+                && use != TransactionUse.INDEPENDENT
+                && state.hasIsolation("REPEATABLE")) {
             boolean taken = accesses.isEmpty() ? local.snapshot() == Snapshot.TAKEN : accesses.startsWith("_R", 1);
             local.snapshot(taken && !readsMetadata ? Snapshot.TAKEN : Snapshot.POSSIBLE);
         }
