@@ -35,6 +35,9 @@ final class Backend {
     /** The parameter in which a proxy tells a peer that it accepts an {@link EarlyQuery}. */
     static final String EARLY_QUERIES = "shareddb.early_queries";
 
+    /** The message type of such a query, which only a peer may send. */
+    static final byte EARLY_QUERY_TYPE = 'q';
+
     private static final int MAX_RESULT_BYTES = 128 << 10;
     private static final int ROW_BYTES = 200;
 
@@ -288,13 +291,11 @@ final class Backend {
         return early == Early.NONE;
     }
 
-    void sendEarly(EarlyQuery answered) {
+    void sendEarly(String sql) {
         early = Early.SENT;
         earlyOutcome = new CompletableFuture<>();
         onClosed("");
-        MessageWriter.begin(link().output(), EarlyQuery.TYPE)
-                .string(answered.sql().text())
-                .end();
+        MessageWriter.begin(link().output(), EARLY_QUERY_TYPE).string(sql).end();
     }
 
     /** Returns whether the next responses belong to an {@link EarlyQuery}. */

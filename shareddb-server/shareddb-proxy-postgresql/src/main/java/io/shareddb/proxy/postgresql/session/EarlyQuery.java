@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param tag the content of the {@code CommandComplete}
  */
 record EarlyQuery(SqlStatement sql, String tag) {
-    /** The type of the message, which only a peer may send. */
-    static final byte TYPE = 'q';
-
     static final String ENCODING = "client_encoding";
     static final String UTF8 = "UTF8";
 

@@ -206,7 +206,7 @@ final class Execution {
         Answer answer = continuity.onSending(backend, false);
         session.onAttempt(backend);
         recorder.onAttempt(backend);
-        backend.sendEarly(query);
+        backend.sendEarly(query.sql().text());
         state.setPrepared("", null);
         if (query.begins()) {
             state.unconfirmedBegin(query.sql().text());

@@ -61,7 +61,7 @@ final class RequestReader {
         if (frame == null) {
             return null;
         }
-        early = frame.type() == EarlyQuery.TYPE && session.isPeer();
+        early = frame.type() == Backend.EARLY_QUERY_TYPE && session.isPeer();
         type = early ? FrontendMessages.QUERY : frame.type();
         long maxBytes = maxBodyBytes(frame);
         if (frame.bodyBytes() > maxBytes) {

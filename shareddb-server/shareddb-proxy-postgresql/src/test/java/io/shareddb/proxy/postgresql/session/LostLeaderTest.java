@@ -634,7 +634,7 @@ class LostLeaderTest {
 
     @Test
     void leaderEndsTheSessionOfAFailedEarlyQuery() {
-        Execution execution = executeForPeer(EarlyQuery.TYPE, "BEGIN");
+        Execution execution = executeForPeer(Backend.EARLY_QUERY_TYPE, "BEGIN");
         send(INSERT);
 
         respond(TransactionStatus.IDLE.write(ProxyErrors.CANCELED.write(Unpooled.buffer())));
