@@ -76,7 +76,7 @@ final class EnginePath extends BackendPath {
      * otherwise read or leave session state unnoticed. Returns true if a step has begun.
      */
     private boolean requirePrograms(Execution execution, ClientCommand request, Execution.StepListener step) {
-        StoredPrograms programs = request.statement().callsRoutine() && request.runsStatement()
+        StoredPrograms programs = request.statement().callsStoredRoutine() && request.runsStatement()
                 ? session.cluster().programs().orElse(null)
                 : null;
         if (programs == null || programs.hasLoaded(execution.requireProgramsVersion(programs.version()))) {

@@ -233,7 +233,10 @@ public final class Execution {
 
     /** Returns the argument of the first call, so that later DDL does not prolong the wait for stored programs. */
     long requireProgramsVersion(long current) {
-        programsVersion = programsVersion == 0 ? current : programsVersion;
+        if (programsVersion == 0) {
+            programsVersion = current;
+            restartWaitTimer(); // A failover may have used up the time before the scan could begin.
+        }
         return programsVersion;
     }
 

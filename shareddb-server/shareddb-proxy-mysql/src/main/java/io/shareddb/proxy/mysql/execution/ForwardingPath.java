@@ -41,7 +41,7 @@ final class ForwardingPath extends BackendPath {
     @Override
     boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
         // A routine may ask for the counts of a local read.
-        return request.statement().callsRoutine()
+        return request.statement().callsStoredRoutine()
                 && ((session.cluster().role().readable() && awaitPrograms(step))
                         || reportMissingCounts(execution, backend, step));
     }

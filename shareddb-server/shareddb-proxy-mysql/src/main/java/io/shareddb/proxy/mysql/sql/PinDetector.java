@@ -33,7 +33,7 @@ final class PinDetector {
                     || (token.isWord("NEXT")
                             && i + 1 < tokens.size()
                             && tokens.get(i + 1).isWord("VALUE"))) {
-                pins.add(SessionPin.of(StateKind.ROUTINE));
+                pins.add(new SessionPin(StateKind.ROUTINE, token.text())); // The name marks a built-in function.
             }
             if (called && token.isWord("GET_LOCK")) {
                 pins.add(new SessionPin(

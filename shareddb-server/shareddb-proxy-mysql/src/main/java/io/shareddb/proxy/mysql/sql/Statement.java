@@ -195,6 +195,11 @@ public record Statement(
         return mayPin() && addsPins.stream().anyMatch(pin -> pin.reason() == StateKind.ROUTINE);
     }
 
+    /** Returns whether {@link #callsRoutine} has a cause other than a built-in function with session state. */
+    public boolean callsStoredRoutine() {
+        return mayPin() && addsPins.contains(SessionPin.of(StateKind.ROUTINE));
+    }
+
     /** Returns whether any engine can run the statement, and it uses no table. */
     public boolean needsNoData() {
         return target == Target.NO_TABLES || (target == Target.ANY && kind != Kind.READ);
