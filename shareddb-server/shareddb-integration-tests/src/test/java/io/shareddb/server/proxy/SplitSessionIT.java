@@ -305,6 +305,7 @@ class SplitSessionIT {
                 "RO; COUNT>0; SAVEPOINT a; INSERT; ROLLBACK TO a; COUNT>0; local",
                 "RO; COUNT>0; INSERT; SELECT tune()>error 1290",
                 "RO; COUNT>0; INSERT; START TRANSACTION READ ONLY, WITH CONSISTENT SNAPSHOT; COUNT>1; leader",
+                "SELECT 1 AS own_id FROM t UNION SELECT 1>1; local",
                 "RO; SAVEPOINT a; COUNT>0; leader; ROLLBACK TO a",
                 "LEVEL READ COMMITTED; RO; COUNT>0; INSERT; COUNT>1; local; CALL p()>1; DELETE FROM t>error 1792",
                 "RO; SHOW TABLES>t; SELECT total()>0; leader",

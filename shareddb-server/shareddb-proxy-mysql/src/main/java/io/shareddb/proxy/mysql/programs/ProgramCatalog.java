@@ -86,13 +86,16 @@ final class ProgramCatalog {
                     Set<String> names = isEmpty() ? Set.of() : UsedNames.allKeysIn(body);
                     if (query.equals(VIEWS)
                             ? !isPlainRead(body)
-                            : query.equals(ROUTINES)
-                                    && (KnownFunctions.contains(name.toUpperCase(Locale.ROOT))
-                                            || (body.endsWith("#FUNCTION") && TransactionUse.mayNeedLeader(body)))) {
+                            : query.equals(ROUTINES) && KnownFunctions.contains(name.toUpperCase(Locale.ROOT))) {
                         changed |= add(
                                 name,
                                 new Scope(database, false),
                                 SessionEffects.only(SessionEffects.Trait.NEEDS_LEADER));
+                    } else if (body.endsWith("#FUNCTION") && TransactionUse.mayNeedLeader(body)) {
+                        changed |= add(
+                                name,
+                                new Scope(database, false),
+                                SessionEffects.only(SessionEffects.Trait.USES_SERVER_STATE));
                     }
                     changed |= add(
                             name,
@@ -131,7 +134,7 @@ final class ProgramCatalog {
         return byName.isEmpty();
     }
 
-    /** Returns whether any view or function needs the leader. */
+    /** Returns whether any view, or any function with the name of a built-in one, needs the leader. */
     boolean affectsReads() {
         return affectsReads;
     }

@@ -51,7 +51,9 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
         SETS_VARIABLE,
         RELEASES_LOCKS,
         /** A statement that uses the program looks like a plain read, but only the leader can answer it. */
-        NEEDS_LEADER
+        NEEDS_LEADER,
+        /** The function may depend on its server, so a local transaction must not call it. */
+        USES_SERVER_STATE
     }
 
     SessionEffects {
@@ -108,7 +110,7 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
     }
 
     boolean changesSession() {
-        return !locks.isEmpty() || traits.size() > (has(Trait.NEEDS_LEADER) ? 1 : 0);
+        return !locks.isEmpty() || has(Trait.UNTRACEABLE) || has(Trait.SETS_VARIABLE) || has(Trait.RELEASES_LOCKS);
     }
 
     boolean needsLeader() {
