@@ -125,6 +125,8 @@ final class PostgresSessionFamily implements SessionFamily {
                         USER,
                         "database",
                         databaseOf(sandbox),
+                        "client_encoding",
+                        "UTF8",
                         "search_path",
                         sandbox,
                         "shareddb.transaction_replay",
