@@ -250,6 +250,8 @@ class StatementClassifierTest {
                     SET @@tx_read_only = 1                       | NEXT_TRANSACTION
                     INSERT INTO t VALUES (LAST_INSERT_ID(5))     | INSERT_ID
                     CREATE PROCEDURE p() BEGIN SET a = 1; SELECT 1; END |
+                    SELECT NEXT VALUE FOR s                      | ROUTINE NEXT
+                    INSERT INTO t VALUES (NEXTVAL(s))            | ROUTINE NEXTVAL
                     HANDLER t OPEN                               | UNKNOWN_STATEMENT
                     SELECT @a                                    |
                     """)
