@@ -109,6 +109,7 @@ class PostgresProxyIT {
 
     @Test
     void followerAnswersBeginAndAnUnchangedEncodingBeforeTheEngine() throws IOException {
+        client.succeed("SET shareddb.early_begin = on");
         for (String level : List.of("node", "strong")) {
             client.succeed("SET shareddb.consistency = " + level);
             for (String sql : List.of("SET NAMES 'utf8'", "BEGIN")) {
@@ -130,6 +131,7 @@ class PostgresProxyIT {
 
     @Test
     void earlyAnswersEqualThoseOfTheEngine() throws IOException {
+        client.succeed("SET shareddb.early_begin = on");
         try (WireClient direct = WireClient.open(cluster.leader(), database)) {
             for (String sql : List.of(
                     "begin work;",
@@ -162,6 +164,7 @@ class PostgresProxyIT {
 
     @Test
     void earlyBeginReachesTheEngineWithoutAFurtherStatement() throws IOException {
+        client.succeed("SET shareddb.early_begin = on");
         client.succeed("SET idle_in_transaction_session_timeout = 50", "BEGIN");
         assertThat(client.responses()).containsExactly("FATAL 25P03");
     }

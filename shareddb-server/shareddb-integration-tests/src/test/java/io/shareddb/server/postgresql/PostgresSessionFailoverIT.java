@@ -219,11 +219,11 @@ class PostgresSessionFailoverIT {
         TestNode follower = cluster.follower();
         WireClient continuing = open(follower, "BEGIN", "INSERT INTO t VALUES (1)");
         WireClient committing = open(follower, "BEGIN", "INSERT INTO t VALUES (2)");
-        WireClient defining = open(follower, "BEGIN /* on the leader */");
+        WireClient defining = open(follower, "BEGIN");
         WireClient cleaning = open(follower, "BEGIN", "INSERT INTO t VALUES (5)");
-        WireClient chaining = open(follower, "BEGIN /* on the leader */");
-        WireClient preparing = open(follower, "BEGIN /* on the leader */");
-        WireClient resolving = open(follower, "BEGIN /* on the leader */");
+        WireClient chaining = open(follower, "BEGIN");
+        WireClient preparing = open(follower, "BEGIN");
+        WireClient resolving = open(follower, "BEGIN");
         WireClient locking = open(follower, "SELECT pg_advisory_lock(1)");
         String replay = "SET shareddb.transaction_replay = on";
         String timeout = "SET LOCAL idle_in_transaction_session_timeout = ";
@@ -232,7 +232,7 @@ class PostgresSessionFailoverIT {
                 open(follower, replay, "CREATE SEQUENCE s", "BEGIN", "INSERT INTO t SELECT nextval('s')");
         WireClient staging = open(follower, replay, "BEGIN", "TABLE t");
         WireClient expired = open(follower, replay, "BEGIN", "TABLE t", timeout + "1000");
-        WireClient beginning = open(follower, "SET shareddb.consistency = node");
+        WireClient beginning = open(follower, "SET shareddb.consistency = node", "SET shareddb.early_begin = on");
         Processes.suspend(leader.operatorPid());
         beginning.succeed("BEGIN");
         beginning.send("INSERT INTO t VALUES (6)");

@@ -125,6 +125,8 @@ final class PostgresSessionFamily implements SessionFamily {
                         USER,
                         "database",
                         databaseOf(sandbox),
+                        "shareddb.early_begin",
+                        "on",
                         "client_encoding",
                         "UTF8",
                         "search_path",

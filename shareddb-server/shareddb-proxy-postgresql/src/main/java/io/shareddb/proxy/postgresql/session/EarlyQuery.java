@@ -24,6 +24,9 @@ record EarlyQuery(SqlStatement sql, String tag) {
     static final String ENCODING = "client_encoding";
     static final String UTF8 = "UTF8";
 
+    /** The setting with which a session accepts that {@code now()} is later than the answer to its {@code BEGIN}. */
+    private static final String EARLY_BEGIN = "shareddb.early_begin";
+
     private static final String MODE = "(ISOLATION LEVEL (SERIALIZABLE|REPEATABLE READ|READ (UN)?COMMITTED)"
             + "|READ ONLY|READ WRITE|(NOT )?DEFERRABLE)";
     private static final Pattern BEGIN = Pattern.compile(
@@ -43,7 +46,8 @@ record EarlyQuery(SqlStatement sql, String tag) {
             return null;
         }
         SqlStatement sql = batch.statements().get(0);
-        if (BEGIN.matcher(sql.text()).matches()) {
+        if (session.setting(EARLY_BEGIN).equalsIgnoreCase("on")
+                && BEGIN.matcher(sql.text()).matches()) {
             boolean start = sql.text().toUpperCase(Locale.ROOT).startsWith("START");
             return new EarlyQuery(sql, start ? "START TRANSACTION" : "BEGIN");
         }

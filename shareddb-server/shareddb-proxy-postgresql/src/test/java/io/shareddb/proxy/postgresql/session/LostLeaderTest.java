@@ -35,9 +35,11 @@ import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -557,6 +559,17 @@ class LostLeaderTest {
     }
 
     @Test
+    void beginWaitsForTheEngineByDefault() {
+        loseLeader();
+        send("BEGIN");
+        reportParameter(Backend.EARLY_QUERIES, "on");
+        acceptConnection();
+
+        assertThat(read(leader())).endsWith("BEGIN");
+        assertThat(read(client)).isEmpty();
+    }
+
+    @Test
     void confirmedEarlyBeginIsLostLikeAnyOther() {
         beginEarly();
         send(INSERT);
@@ -644,6 +657,13 @@ class LostLeaderTest {
 
     /** Moves the session to a leader that accepts early queries, and leaves a {@code BEGIN} unconfirmed. */
     private void beginEarly() {
+        send("SET shareddb.early_begin = on");
+        ByteBuf report = Unpooled.buffer();
+        String name = HexFormat.of().formatHex("shareddb.early_begin".getBytes(StandardCharsets.UTF_8));
+        new LeaderReport(0, 0, Effects.NONE, 0, "SETTING " + name + " 6f6e").write(report);
+        respond(report);
+        complete("SET", TransactionStatus.IDLE);
+        assertThat(read(client)).containsExactly("SET", "IDLE");
         loseLeader();
         send("BEGIN");
         reportParameter(Backend.EARLY_QUERIES, "on");
