@@ -38,8 +38,8 @@ public interface RelayDialect {
 
     /**
      * Returns whether the engine may apply this transaction and its neighbors as one transaction, which carries only
-     * the last GTID. Such a transaction consists of a GTID event, row changes and a commit event. May read the log's
-     * files.
+     * the last GTID. Such a transaction consists of a GTID event, row changes and a commit event. Its only statements
+     * are commit markers, which the engine does not need. May read the log's files.
      */
     default boolean isMergeable(TransactionRecord transaction) {
         return false;

@@ -50,6 +50,12 @@ public final class MarkerSavepoint {
         return hasRows || marked ? Proof.ESCAPED : Proof.ABSENT;
     }
 
+    /** Returns whether the current event of the cursor sets a marker. */
+    public static boolean isAt(EventCursor event) {
+        return event.type() == EventType.QUERY
+                && parse(event.statement().text()).isPresent();
+    }
+
     static Optional<CommitMarker> parse(String statement) {
         Matcher matcher = SAVEPOINT_PATTERN.matcher(statement);
         return matcher.matches() ? Optional.of(new CommitMarker(matcher.group(1))) : Optional.empty();

@@ -164,7 +164,7 @@ final class EventStream {
     }
 
     /**
-     * Writes transactions as one, with the GTID event and the commit event of the last one.
+     * Writes transactions as one, with the GTID event and the commit event of the last one, and without their commit markers.
      *
      * @param transactions consecutive transactions for which {@link RelayDialect#isMergeable} holds
      */
@@ -179,7 +179,7 @@ final class EventStream {
             EventCursor cursor = new EventCursor(transaction, scratch);
             StatementRepair repair = new StatementRepair(transaction, keys);
             for (boolean found = cursor.moveToSecondEvent(); found; found = cursor.next()) {
-                if (!cursor.isLast() || transaction.seq() == last.seq()) {
+                if (cursor.isLast() ? transaction.seq() == last.seq() : cursor.type() != EventType.QUERY) {
                     copyRepaired(cursor, repair, order);
                 }
             }

@@ -8,7 +8,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.history.EpochWriter;
 import io.shareddb.log.history.Fragment;
@@ -19,6 +21,7 @@ import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.MariaDbGtidEvent;
 import io.shareddb.protocol.packet.SqlException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,6 +168,16 @@ class BinlogServerTest {
                 .nioBuffer();
     }
 
+    private static ByteBuffer rowsFollowedBy(int gtidFlags, String sql) {
+        int postHeaderBytes = 14; // with an empty name of the database
+        ByteBuffer query = event(EventType.QUERY, postHeaderBytes + sql.length())
+                .put(EventHeader.BYTES, new byte[postHeaderBytes])
+                .put(EventHeader.BYTES + postHeaderBytes, sql.getBytes(StandardCharsets.US_ASCII));
+        return Unpooled.copiedBuffer(
+                        gtidEvent(gtidFlags), event(EventType.WRITE_ROWS_V1, 10), query, event(EventType.XID, 8))
+                .nioBuffer();
+    }
+
     @Test
     void mergesRowTransactionsUpToTheNextStatementOrTheGate() throws Exception {
         int flags = MariaDbGtidEvent.TRANSACTIONAL | MariaDbGtidEvent.ALLOW_PARALLEL;
@@ -173,11 +186,12 @@ class BinlogServerTest {
         for (int number = 1; number <= single; number++) {
             write(number, transaction(flags, EventType.WRITE_ROWS_V1, 10));
         }
-        write(single + 1, transaction(flags, EventType.WRITE_ROWS_V1, 11));
+        String marker = MarkerSavepoint.sql(new CommitMarker("a".repeat(32)));
+        write(single + 1, rowsFollowedBy(flags, marker));
         write(single + 2, transaction(flags | MariaDbGtidEvent.COMMIT_ID, EventType.WRITE_ROWS_V1, 12));
-        write(single + 3, transaction(flags, EventType.QUERY, 13));
+        write(single + 3, rowsFollowedBy(flags, "ROLLBACK TO " + marker));
         write(single + 4, transaction(flags, EventType.WRITE_ROWS_V1, 14));
-        write(single + 5, transaction(flags, EventType.WRITE_ROWS_V1, 15));
+        write(single + 5, rowsFollowedBy(flags, marker));
         write(single + 6, transaction(flags, EventType.WRITE_ROWS_V1, 16));
         RelayGate gate = new RelayGate(System::nanoTime);
         gate.hold(Duration.ofHours(1));
@@ -199,7 +213,7 @@ class BinlogServerTest {
         assertThat(List.of(replica.next(), replica.next(), replica.next())).containsExactly("rotate", "format", "list");
 
         List<Integer> types = new ArrayList<>();
-        while (types.size() < 3 * single + 11) {
+        while (types.size() < 3 * single + 12) {
             types.add(Integer.valueOf(replica.next().split(" ", -1)[1]));
         }
 
@@ -207,7 +221,8 @@ class BinlogServerTest {
         int rows = EventType.WRITE_ROWS_V1;
         int commit = EventType.XID;
         assertThat(types.subList(3 * single, types.size()))
-                .containsExactly(gtid, rows, rows, commit, gtid, EventType.QUERY, commit, gtid, rows, rows, commit);
+                .containsExactly(
+                        gtid, rows, rows, commit, gtid, rows, EventType.QUERY, commit, gtid, rows, rows, commit);
         assertThat(relay.lastSentSeq()).isEqualTo(single + 5);
     }
 

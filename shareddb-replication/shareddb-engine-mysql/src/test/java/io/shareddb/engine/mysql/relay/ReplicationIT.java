@@ -5,9 +5,11 @@ import static io.shareddb.engine.mysql.relay.ReplicationFixture.checksums;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.capture.Capture;
+import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.log.history.TransactionCursor;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
@@ -119,6 +121,7 @@ class ReplicationIT {
     }
 
     private static int writeDependentRows(TestEngine leader, int firstId) throws SQLException {
+        String marker = MarkerSavepoint.sql(new CommitMarker("a".repeat(32)));
         try (Connection connection = leader.connectAsClient()) {
             run(
                     connection,
@@ -127,8 +130,12 @@ class ReplicationIT {
                 run(
                         connection,
                         "INSERT INTO shop.parents VALUES (" + id + ", 'of " + firstId + "', 'original')",
+                        "BEGIN",
                         "INSERT INTO shop.children VALUES (" + id + ", " + id + ")",
+                        marker,
                         "UPDATE shop.parents SET name = id, note = 'changed' WHERE id = " + id,
+                        marker,
+                        "COMMIT",
                         "DELETE FROM shop.parents WHERE id % 2 = 0 AND id = " + id);
             }
         }

@@ -5,6 +5,7 @@ import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
+import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.NativePassword;
@@ -98,7 +99,7 @@ final class MariaDbRelayDialect implements RelayDialect {
             boolean plainChange = events.hasRows()
                     ? (events.view().getByte(EventHeader.BYTES + ROWS_FLAGS_OFFSET) & RELAXED_CHECKS_FLAGS) == 0
                     : events.type() == EventType.TABLE_MAP || events.type() == EventType.ANNOTATE_ROWS;
-            if (!plainChange) {
+            if (!plainChange && !MarkerSavepoint.isAt(events)) {
                 return false;
             }
         }
