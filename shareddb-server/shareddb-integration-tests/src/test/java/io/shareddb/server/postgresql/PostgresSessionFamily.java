@@ -126,7 +126,7 @@ final class PostgresSessionFamily implements SessionFamily {
                         "database",
                         databaseOf(sandbox),
                         "shareddb.early_begin",
-                        "on",
+                        sandbox.hashCode() % 2 == 0 ? "on" : "off",
                         "client_encoding",
                         "UTF8",
                         "search_path",
