@@ -131,7 +131,7 @@ class PostgresProxyIT {
 
     @Test
     void earlyAnswersEqualThoseOfTheEngine() throws IOException {
-        client.succeed("SET shareddb.early_begin = on");
+        client.succeed("SET shareddb.early_begin = true");
         try (WireClient direct = WireClient.open(cluster.leader(), database)) {
             for (String sql : List.of(
                     "begin work;",

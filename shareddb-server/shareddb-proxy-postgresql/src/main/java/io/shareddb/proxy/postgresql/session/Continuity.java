@@ -10,9 +10,7 @@ import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Obstacle;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Continuity {
     private static final String SETTING = "shareddb.transaction_replay";
-    private static final Set<String> ON = Set.of("on", "true", "1");
     private static final Effects UNREPEATABLE =
             Effects.of(Effect.LOCKS, Effect.ESCAPES, Effect.HIDES_STATE, Effect.EXPOSES_COMMITS, Effect.COPIES_IN);
     static final Effects ENDING = Effects.of(Effect.ENDS, Effect.COMMITS);
@@ -50,11 +47,10 @@ final class Continuity {
     }
 
     boolean isEnabled() {
-        String value = session.setting(SETTING);
         return !session.isPeer()
-                && (value.isEmpty()
+                && (session.setting(SETTING).isEmpty()
                         ? session.node().config().transactionReplay()
-                        : ON.contains(value.toLowerCase(Locale.ROOT)));
+                        : session.isOn(SETTING));
     }
 
     /** Returns whether the batch is a forwarded autocommit write that gets a transaction block of its own. */

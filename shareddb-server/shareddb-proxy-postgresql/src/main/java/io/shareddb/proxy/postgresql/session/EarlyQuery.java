@@ -46,8 +46,7 @@ record EarlyQuery(SqlStatement sql, String tag) {
             return null;
         }
         SqlStatement sql = batch.statements().get(0);
-        if (session.setting(EARLY_BEGIN).equalsIgnoreCase("on")
-                && BEGIN.matcher(sql.text()).matches()) {
+        if (session.isOn(EARLY_BEGIN) && BEGIN.matcher(sql.text()).matches()) {
             boolean start = sql.text().toUpperCase(Locale.ROOT).startsWith("START");
             return new EarlyQuery(sql, start ? "START TRANSACTION" : "BEGIN");
         }

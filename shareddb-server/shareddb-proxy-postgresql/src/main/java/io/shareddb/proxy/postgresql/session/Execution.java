@@ -416,7 +416,7 @@ final class Execution {
     private boolean reportsOrigin() {
         return switch (session.principal().origin()) {
             case API, READ_ONLY_API -> true;
-            case CLIENT -> session.setting(REPORT_ORIGIN).equals("on");
+            case CLIENT -> session.isOn(REPORT_ORIGIN);
             case PEER -> false;
         };
     }

@@ -28,6 +28,7 @@ import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Obstacle;
 import io.shareddb.proxy.stats.ProxyCounter;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -151,6 +152,14 @@ final class Session {
     /** Returns the session's value of a custom setting, or an empty string. */
     String setting(String name) {
         return state.snapshot().settings().getOrDefault(name, login().settings().getOrDefault(name, ""));
+    }
+
+    /** Returns whether a custom setting has one of PostgreSQL's spellings of true. */
+    boolean isOn(String name) {
+        return switch (setting(name).toLowerCase(Locale.ROOT)) {
+            case "on", "true", "t", "yes", "y", "1" -> true;
+            default -> false;
+        };
     }
 
     /** Returns whether the client is in an aborted transaction that no backend has. */
