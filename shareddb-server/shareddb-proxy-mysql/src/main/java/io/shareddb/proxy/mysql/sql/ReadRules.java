@@ -120,7 +120,9 @@ final class ReadRules {
                         target = Target.LEADER;
                     } else if (isWrite(token, next) || (token.isWord("INSERT") && !next.isSymbol("("))) {
                         // An example is EXPLAIN ANALYZE DELETE.
-                        return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins);
+                        Statement write =
+                                Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins);
+                        return callsUnknownFunction(tokens, BEFORE_TABLE) ? write.addingPins(StateKind.ROUTINE) : write;
                     }
                     target = stricter(target, targetOfWord(token, next, previous));
                 }
@@ -322,17 +324,21 @@ final class ReadRules {
 
     /** Returns whether the statement calls a function that may have side effects. */
     static boolean callsUnknownFunction(List<Token> tokens) {
-        for (int i = 0; i + 1 < tokens.size(); i++) {
+        return callsUnknownFunction(tokens, Set.of());
+    }
+
+    private static boolean callsUnknownFunction(List<Token> tokens, Set<String> alsoKnown) {
+        // DO is not reserved, so it can name a function anywhere but at the start.
+        int first = !tokens.isEmpty() && tokens.get(0).isWord("DO") ? 1 : 0;
+        for (int i = first; i + 1 < tokens.size(); i++) {
             if (!tokens.get(i + 1).isSymbol("(") || !tokens.get(i).isName()) {
                 continue;
             }
             boolean qualified = i > 0 && tokens.get(i - 1).isSymbol(".");
             boolean quoted = tokens.get(i).kind() == Token.Kind.QUOTED_NAME;
             boolean columnList = precedesColumnList(tokens, i);
-            if (!columnList
-                    && (qualified
-                            || quoted
-                            || !KnownFunctions.contains(tokens.get(i).text()))) {
+            String name = tokens.get(i).text();
+            if (!columnList && (qualified || quoted || !(KnownFunctions.contains(name) || alsoKnown.contains(name)))) {
                 return true;
             }
         }

@@ -252,6 +252,11 @@ class StatementClassifierTest {
                     CREATE PROCEDURE p() BEGIN SET a = 1; SELECT 1; END |
                     SELECT NEXT VALUE FOR s                      | ROUTINE NEXT
                     INSERT INTO t VALUES (NEXTVAL(s))            | ROUTINE NEXTVAL
+                    SELECT NEXTVAL(s)                            | ROUTINE NEXTVAL
+                    SELECT f() INTO OUTFILE 'x'                  | ROUTINE
+                    DO (SELECT 1 FROM (SELECT 1) t)              |
+                    DO (f())                                     | ROUTINE
+                    DO do(1)                                     | ROUTINE
                     HANDLER t OPEN                               | UNKNOWN_STATEMENT
                     SELECT @a                                    |
                     """)
