@@ -1,7 +1,6 @@
 package io.shareddb.proxy.core;
 
 import io.shareddb.proxy.config.Consistency;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,10 +17,13 @@ public record ReadHint(Optional<Consistency> consistency, long minSeq) {
     public static final ReadHint NONE = new ReadHint(Optional.empty(), 0);
 
     private static final Pattern COMMENT = Pattern.compile("/\\*\\s*shareddb:([^*]*)\\*/", Pattern.CASE_INSENSITIVE);
-    private static final Pattern KEY_VALUE = Pattern.compile("(\\w+)\\s*=\\s*(\\w+)");
+    private static final Pattern KEY_VALUE = Pattern.compile("\\b(\\w++)\\s*=\\s*(\\w+)");
     private static final Pattern SEQ = Pattern.compile("\\d{1,18}");
 
-    /** Parses the first hint comment in {@code sql}. Unknown keys and invalid values are ignored. */
+    /**
+     * Parses the first hint comment in {@code sql}. A hint with an invalid part selects {@link Consistency#STRONG},
+     * which satisfies any level or token that the client may have meant.
+     */
     public static ReadHint of(CharSequence sql) {
         Matcher comment = COMMENT.matcher(sql);
         if (!comment.find()) {
@@ -30,14 +32,20 @@ public record ReadHint(Optional<Consistency> consistency, long minSeq) {
         Optional<Consistency> consistency = Optional.empty();
         long minSeq = 0;
         Matcher pair = KEY_VALUE.matcher(comment.group(1));
+        boolean valid = pair.replaceAll("").replace(',', ' ').isBlank();
+        pair.reset();
         while (pair.find()) {
             String value = pair.group(2);
-            switch (pair.group(1).toLowerCase(Locale.ROOT)) {
-                case "consistency" -> consistency = Consistency.of(value);
-                case "min_seq" -> minSeq = SEQ.matcher(value).matches() ? Long.parseLong(value) : 0;
-                default -> {}
+            if (pair.group(1).equalsIgnoreCase("consistency")) {
+                consistency = Consistency.of(value);
+                valid &= consistency.isPresent();
+            } else if (pair.group(1).equalsIgnoreCase("min_seq")
+                    && SEQ.matcher(value).matches()) {
+                minSeq = Long.parseLong(value);
+            } else {
+                valid = false;
             }
         }
-        return new ReadHint(consistency, minSeq);
+        return new ReadHint(valid ? consistency : Optional.of(Consistency.STRONG), minSeq);
     }
 }
