@@ -109,6 +109,7 @@
     <test.engine/> <!-- mariadbd or mysqld, as a path or a name on the PATH; empty: the packaged MariaDB -->
     <test.reportSuffix/>
     <test.agent/> <!-- a JVM flag for the unit tests, which .ci/coverage sets -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- Only long unit tests repay the optimising compiler. -->
     <test.lane>1</test.lane> <!-- Maven processes that run integration tests at once need different values -->
     <mysqld>mysqld</mysqld> <!-- the engine of the profiles "mysql" and "compat" -->
     <test.depth>short</test.depth> <!-- short, full or soak: how many schedules and rounds the tests run -->
@@ -554,7 +555,8 @@
           <version>3.6.1</version>
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
-            <argLine>${test.jvm.args} ${test.agent}</argLine>
+            <forkCount>2</forkCount>
+            <argLine>${test.jvm.args} ${test.jit} ${test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
@@ -1231,6 +1233,7 @@
       <properties>
         <test.tags>soak | random</test.tags>
         <test.depth>soak</test.depth>
+        <test.jit/>
         <test.timeout>12h</test.timeout>
       </properties>
     </profile>
