@@ -159,7 +159,16 @@ public final class Network implements AutoCloseable {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .handler(new ChannelInboundHandlerAdapter());
+                .handler(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                        if (context.pipeline().get(Pipe.class) == null) {
+                            context.close(); // A read can fail before the connection attempt does.
+                        } else {
+                            context.fireExceptionCaught(cause);
+                        }
+                    }
+                });
         bootstrap.connect("127.0.0.1", port).addListener(future -> {
             Channel target = ((io.netty.channel.ChannelFuture) future).channel();
             if (!future.isSuccess() || !accepted.isActive()) {
