@@ -1169,6 +1169,15 @@ class FollowerProxyIT {
     }
 
     @Test
+    void sessionWithItsOwnIdleTimeoutDefersNoBegin() throws Exception {
+        try (Connection connection = follower.connect("&useLocalSessionState=true");
+                Statement statement = connection.createStatement()) {
+            exchanges(statement, "SET wait_timeout = 600", "BEGIN", "COMMIT");
+            assertThat(exchanges(statement, "BEGIN")).isPositive();
+        }
+    }
+
+    @Test
     void deferredBeginHasTheAnswerOfTheEngine() throws Exception {
         try (RawClient client = new RawClient(follower.port())) {
             client.sendLogin(ProxyEngine.CLIENT, Capability.SESSION_TRACK);
