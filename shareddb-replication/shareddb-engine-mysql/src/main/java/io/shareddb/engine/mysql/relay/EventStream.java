@@ -164,7 +164,7 @@ final class EventStream {
     }
 
     /**
-     * Writes transactions as one, with the GTID event and the commit event of the last one, and without their commit markers.
+     * Writes transactions as one, with the GTID event and the commit event of the last one. Omits commit markers.
      *
      * @param transactions consecutive transactions for which {@link RelayDialect#isMergeable} holds
      */
