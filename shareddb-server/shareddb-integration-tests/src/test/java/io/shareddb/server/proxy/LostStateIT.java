@@ -60,6 +60,8 @@ class LostStateIT {
                 "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, name CHAR(1) UNIQUE, n INT)",
                 "CREATE TABLE line (order_id INT)",
                 "CREATE TRIGGER link BEFORE INSERT ON line FOR EACH ROW SET NEW.order_id = LAST_INSERT_ID()",
+                "CREATE TABLE job (id INT)",
+                "CREATE TRIGGER claim BEFORE INSERT ON job FOR EACH ROW DO GET_LOCK('claim', 0)",
                 "CREATE FUNCTION bump() RETURNS INT DETERMINISTIC BEGIN UPDATE orders SET n = n + 1; RETURN 1; END",
                 "CREATE PROCEDURE dynamic() BEGIN PREPARE p FROM 'DO 1'; EXECUTE p; END",
                 "CREATE PROCEDURE total() SELECT FOUND_ROWS()",
@@ -93,11 +95,7 @@ class LostStateIT {
         AtomicBoolean applied = new AtomicBoolean();
         try (Connection connection = follower.connect()) {
             run(connection, "SELECT id FROM orders FOR UPDATE", "SELECT id FROM orders WHERE id = 0");
-            leader.cluster.usePrograms(
-                    new StoredPrograms(() -> Optional.of(engine.administration()), (session, seq) -> {
-                        Poll.until("the definitions may be read", Duration.ofMinutes(1), applied::get);
-                        return true;
-                    }));
+            leader.cluster.usePrograms(programsReadableWhen(applied));
             follower.cluster.usePrograms(new StoredPrograms(Optional::empty, (session, seq) -> true));
             assertThatThrownBy(() -> run(connection, "CALL total()")).hasMessageContaining("not yet read");
 
@@ -106,6 +104,39 @@ class LostStateIT {
             run(connection, "SELECT id FROM orders WHERE id = 0 FOR UPDATE");
             assertThat(queryValue(connection, "CALL total()")).isEqualTo("0");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockOfATriggerThatRanBeforeItsDefinitionWasKnownIsReportedAsLost(boolean forwarded) throws Exception {
+        AtomicBoolean applied = new AtomicBoolean();
+        StoredPrograms programs = programsReadableWhen(applied);
+        leader.cluster.usePrograms(programs);
+        assertThat(programs.refresh().get()).as("the scan ends in time").isFalse();
+        TestProxy entry = forwarded ? follower : leader;
+        try (Connection locking = entry.connect();
+                Connection idle = entry.connect();
+                Connection plain = entry.connect()) {
+            run(locking, "INSERT INTO job VALUES (1)");
+            run(idle, "INSERT INTO job VALUES (2)");
+            run(plain, UPSERT);
+            applied.set(true);
+            TestProxy.eventually(() -> !programs.isStale());
+            run(locking, UPSERT);
+            run(plain, UPSERT);
+            changeLeader();
+
+            assertThatThrownBy(() -> run(locking, UPSERT)).hasMessageContaining("lost state (routine)");
+            assertThatThrownBy(() -> run(idle, UPSERT)).hasMessageContaining("lost state (routine)");
+            run(plain, UPSERT);
+        }
+    }
+
+    private static StoredPrograms programsReadableWhen(AtomicBoolean applied) {
+        return new StoredPrograms(() -> Optional.of(engine.administration()), (session, seq) -> {
+            Poll.until("the definitions may be read", Duration.ofMinutes(1), applied::get);
+            return true;
+        });
     }
 
     @ParameterizedTest

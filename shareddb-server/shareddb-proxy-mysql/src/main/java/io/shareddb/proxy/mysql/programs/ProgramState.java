@@ -5,6 +5,7 @@ import io.shareddb.engine.check.NameKey;
 import io.shareddb.engine.mysql.sql.UsedNames;
 import io.shareddb.proxy.mysql.programs.SessionEffects.Trait;
 import io.shareddb.proxy.mysql.sql.Statement;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,11 @@ public final class ProgramState {
     /** The query for the state. The leader's proxy answers it with {@link #holdsState}. */
     public static final String STATE_QUERY = "SELECT @@" + CHANGED;
 
+    private static final int MAX_UNRESOLVED_CHARS = 4096;
+
+    /** The names and default databases of the statements that ran before the definitions were known. */
+    private Set<String> unresolvedNames = Set.of();
+
     private SessionEffects expected = SessionEffects.NONE;
     private Set<String> locks = Set.of();
     private boolean untraceable;
@@ -31,7 +37,7 @@ public final class ProgramState {
 
     /** Returns whether the session has, or may have, a lock or a user variable from a stored program. */
     public boolean holdsState() {
-        return untraceable || heldOnLeader || announced || !locks.isEmpty();
+        return untraceable || heldOnLeader || announced || !locks.isEmpty() || !unresolvedNames.isEmpty();
     }
 
     /**
@@ -47,22 +53,30 @@ public final class ProgramState {
             Supplier<String> sql,
             String database,
             boolean backslashEscapes) {
-        boolean mayWait = !waitedForCatalog && (mayRunPrograms(statement) || statement.kind() == Statement.Kind.READ);
+        boolean needsCatalog = mayRunPrograms(statement) || statement.kind() == Statement.Kind.READ;
+        boolean mayWait = needsCatalog && !waitedForCatalog;
         waitedForCatalog = false;
         expected = SessionEffects.NONE;
         if (!programs.isStale() && (untraceable || (!programs.catalog().all().changesSession() && locks.isEmpty()))) {
             return Optional.empty(); // This is the common case.
         }
         UsedNames names = UsedNames.of(sql.get(), backslashEscapes);
-        if (programs.isStale() && (statement.mayPin() || !names.keys().isEmpty())) {
+        boolean lacksText = statement.changesRows() && names.keys().isEmpty();
+        if (programs.isStale()
+                && (statement.mayPin() || lacksText || !names.keys().isEmpty())) {
             CompletableFuture<Boolean> refresh = programs.refresh();
             if (mayWait && !refresh.isDone()) {
                 waitedForCatalog = true;
                 return Optional.of(refresh);
             }
+            if (needsCatalog
+                    && programs.isStale()
+                    && (lacksText || names.dynamic() || !resolveLater(names, database))) {
+                expected = SessionEffects.only(Trait.UNTRACEABLE);
+                return Optional.empty();
+            }
         }
         boolean writes = statement.kind() != Statement.Kind.READ && ProgramCatalog.containsWriteKeyword(names.keys());
-        boolean lacksText = statement.changesRows() && names.keys().isEmpty();
         expected = lacksText
                 ? programs.catalog().all()
                 : programs.catalog().effects(names.keys(), NameKey.of(database), writes);
@@ -72,6 +86,18 @@ public final class ProgramState {
             expected = expected.plus(SessionEffects.only(Trait.RELEASES_LOCKS));
         }
         return Optional.empty();
+    }
+
+    /** Remembers the names until the definitions are known. Returns false if there is no room for them. */
+    private boolean resolveLater(UsedNames names, String database) {
+        Set<String> all = new HashSet<>(unresolvedNames);
+        all.addAll(names.keys());
+        all.add(NameKey.of(database));
+        if (all.stream().mapToInt(String::length).sum() > MAX_UNRESOLVED_CHARS) {
+            return false;
+        }
+        unresolvedNames = all;
+        return true;
     }
 
     public static boolean mayRunPrograms(Statement statement) {
@@ -85,7 +111,7 @@ public final class ProgramState {
 
     /** Returns whether the current statement may change {@link #holdsState}. */
     public boolean mayChange() {
-        return expected.changesSession();
+        return expected.changesSession() || !unresolvedNames.isEmpty();
     }
 
     /**
@@ -107,6 +133,13 @@ public final class ProgramState {
             StoredPrograms programs, long connectionId, Channel engine, boolean maySet, Runnable onComplete) {
         SessionEffects effects = expected.plus(new SessionEffects(locks, Set.of(), Set.of()));
         expected = SessionEffects.NONE;
+        if (!unresolvedNames.isEmpty() && !programs.isStale()) {
+            SessionEffects missed = programs.catalog()
+                    .effects(unresolvedNames, "", ProgramCatalog.containsWriteKeyword(unresolvedNames));
+            unresolvedNames = Set.of();
+            untraceable |= missed.has(Trait.SETS_VARIABLE);
+            effects = effects.plus(missed);
+        }
         untraceable |= effects.has(Trait.UNTRACEABLE) || (effects.has(Trait.SETS_VARIABLE) && maySet);
         locks = effects.locks();
         if (locks.isEmpty()) {
