@@ -660,6 +660,23 @@ class FollowerProxyIT {
     }
 
     @Test
+    void oneStatementAssignsSeveralProxyVariablesOrNone() throws Exception {
+        try (Connection connection = follower.connect(
+                        "&sessionVariables=shareddb_consistency=eventual,shareddb_local_transactions=ON");
+                Statement statement = connection.createStatement()) {
+            assertThatThrownBy(() -> statement.execute("SET shareddb_consistency = node, shareddb_min_seq = 'many'"))
+                    .hasMessageContaining("'many'");
+            assertThatThrownBy(() -> statement.execute("SET @a = IF(1, 2, 3), shareddb_consistency = node"))
+                    .hasMessageContaining("refuses this SET");
+
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@shareddb_consistency"))
+                    .isEqualTo("eventual");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@shareddb_local_transactions"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
     void leaderConfirmsItsLeadershipForAnUnknownMinSeq() throws Exception {
         leader.cluster.history.seq = 7;
         try (Connection connection = leader.connect();

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.local;
 
+import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReadDemand;
@@ -116,6 +117,11 @@ public final class ProxyStatements {
             }
             return value(select.variable()).map(value -> new Reply.Result(TextResult.of(select.column(), value)));
         }
+        if (statement instanceof ProxyStatement.MixedAssign) {
+            return failure(ProxyErrors.refused(new Refusal(
+                    "this SET",
+                    "assign only constants to the variables shareddb_*, in a query without anything else")));
+        }
         return statement instanceof ProxyStatement.Assign assign ? assign(assign) : Optional.empty();
     }
 
@@ -159,64 +165,62 @@ public final class ProxyStatements {
                 session.state().position().minSeq(), session.cluster().history().committedSeq());
     }
 
+    /** Applies all assignments or none, as an engine does. Returns empty if a variable is unknown. */
     private Optional<Reply> assign(ProxyStatement.Assign assign) {
-        switch (assign.variable()) {
-            case CONSISTENCY -> {
-                Optional<Consistency> parsed = Consistency.of(assign.value());
-                if (parsed.isEmpty() && !assign.value().equalsIgnoreCase("DEFAULT")) {
-                    return failure(
-                            ProxyErrors.wrongValue(CONSISTENCY, assign.value(), "eventual, session, node or strong"));
+        SessionState state = session.state();
+        List<Runnable> changes = new ArrayList<>();
+        for (ProxyStatement.Assignment assignment : assign.assignments()) {
+            String variable = assignment.variable();
+            String value = assignment.value();
+            boolean reset = value.equalsIgnoreCase("DEFAULT");
+            switch (variable) {
+                case CONSISTENCY -> {
+                    Optional<Consistency> parsed = Consistency.of(value);
+                    if (parsed.isEmpty() && !reset) {
+                        return failure(ProxyErrors.wrongValue(variable, value, "eventual, session, node or strong"));
+                    }
+                    changes.add(() -> state.position().consistency(parsed.orElse(null)));
                 }
-                session.state().position().consistency(parsed.orElse(null));
-            }
-            case MIN_SEQ -> {
-                long seq;
-                try {
-                    seq = Long.parseLong(assign.value());
-                } catch (NumberFormatException e) {
-                    return failure(ProxyErrors.wrongValue(MIN_SEQ, assign.value(), "a number from @@shareddb_seq"));
+                case MIN_SEQ -> {
+                    try {
+                        long seq = Long.parseLong(value);
+                        changes.add(() -> state.position().advanceMinSeq(seq));
+                    } catch (NumberFormatException e) {
+                        return failure(ProxyErrors.wrongValue(variable, value, "a number from @@shareddb_seq"));
+                    }
                 }
-                session.state().position().advanceMinSeq(seq);
-            }
-            case TRACK_SEQ -> {
-                Optional<Boolean> wanted = parseBoolean(assign.value());
-                if (wanted.isEmpty()) {
-                    return failure(ProxyErrors.wrongValue(TRACK_SEQ, assign.value(), "ON or OFF"));
+                case TRACK_SEQ, REPLAY, LOCAL -> {
+                    Optional<Boolean> wanted = parseBoolean(value);
+                    if (wanted.isEmpty()) {
+                        return failure(ProxyErrors.wrongValue(variable, value, "ON, OFF or DEFAULT"));
+                    }
+                    changes.add(
+                            switch (variable) {
+                                case TRACK_SEQ -> () -> state.tracked().seq(wanted.get());
+                                case REPLAY -> () -> state.transactionReplay(reset ? null : wanted.get());
+                                default -> () -> state.localTransactions(wanted.get());
+                            });
                 }
-                session.state().tracked().seq(wanted.get());
-            }
-            case REPLAY -> {
-                Optional<Boolean> wanted = parseBoolean(assign.value());
-                if (wanted.isEmpty()) {
-                    return failure(ProxyErrors.wrongValue(REPLAY, assign.value(), "ON, OFF or DEFAULT"));
+                case LostState.VARIABLE, LostState.COUNTS_VARIABLE -> {
+                    if (!session.isPeer()) {
+                        return failure(ProxyErrors.peersOnly());
+                    }
+                    changes.add(() -> Stream.of(value.split(","))
+                            .map(StateKind::valueOf)
+                            .forEach(
+                                    variable.equals(LostState.VARIABLE)
+                                            ? state.lost()::add
+                                            : kind -> session.backends().forget(kind, null)));
                 }
-                session.state().transactionReplay(assign.value().equalsIgnoreCase("DEFAULT") ? null : wanted.get());
-            }
-            case LOCAL -> {
-                Optional<Boolean> wanted = parseBoolean(assign.value());
-                if (wanted.isEmpty()) {
-                    return failure(ProxyErrors.wrongValue(LOCAL, assign.value(), "ON, OFF or DEFAULT"));
+                case SEQ, LAST_ENGINE -> {
+                    return failure(ProxyErrors.readOnlyVariable(variable));
                 }
-                session.state().localTransactions(wanted.get());
-            }
-            case LostState.VARIABLE, LostState.COUNTS_VARIABLE -> {
-                if (!session.isPeer()) {
-                    return failure(ProxyErrors.peersOnly());
+                default -> {
+                    return Optional.empty();
                 }
-                Stream.of(assign.value().split(","))
-                        .map(StateKind::valueOf)
-                        .forEach(
-                                assign.variable().equals(LostState.VARIABLE)
-                                        ? session.state().lost()::add
-                                        : kind -> session.backends().forget(kind, null));
-            }
-            case SEQ, LAST_ENGINE -> {
-                return failure(ProxyErrors.readOnlyVariable(assign.variable()));
-            }
-            default -> {
-                return Optional.empty();
             }
         }
+        changes.forEach(Runnable::run);
         return Optional.of(Reply.OK);
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.sql;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,12 +60,18 @@ public sealed interface ProxyStatement {
      */
     record Select(String variable, String column) implements ProxyStatement {}
 
+    /** {@code SET [SESSION] shareddb_… = value, …}. */
+    record Assign(List<Assignment> assignments) implements ProxyStatement {}
+
     /**
-     * {@code SET [SESSION] shareddb_… = value}.
+     * One part of an {@link Assign}.
      *
      * @param variable the name in lower case, including the prefix
      */
-    record Assign(String variable, String value) implements ProxyStatement {}
+    record Assignment(String variable, String value) {}
+
+    /** A {@code SET} of a proxy variable that also needs the engine, for an expression or for another variable. */
+    record MixedAssign() implements ProxyStatement {}
 
     /** {@code SHOW SHAREDDB OUTCOME 'token'}. */
     record ShowOutcome(String token) implements ProxyStatement {}
@@ -174,17 +181,28 @@ public sealed interface ProxyStatement {
     }
 
     private static Optional<ProxyStatement> parseAssign(List<Token> tokens) {
-        int index = tokens.get(1).isWord("SESSION") || tokens.get(1).isWord("LOCAL") ? 2 : 1;
-        if (tokens.size() != index + 3 || !isProxyVariable(tokens.get(index))) {
-            return Optional.empty();
+        List<Assignment> assignments = new ArrayList<>();
+        boolean needsEngine = false;
+        int index = 1;
+        while (index < tokens.size()) {
+            int end = SetRules.endOfValue(tokens, index);
+            List<Token> part = tokens.subList(SetRules.isSessionScope(tokens.get(index)) ? index + 1 : index, end);
+            boolean forProxy = part.size() > 2
+                    && isProxyVariable(part.get(0))
+                    && (part.get(1).isSymbol("=") || part.get(1).isSymbol(":="));
+            if (forProxy) {
+                assignments.add(new Assignment(
+                        part.get(0).text().toLowerCase(Locale.ROOT), part.get(2).text()));
+            }
+            needsEngine |= !forProxy || part.size() > 3 || end == tokens.size() - 1;
+            if (part.stream().anyMatch(token -> token.isSymbol(";") || token.isWord("FOR"))) {
+                break; // A later name may belong to a column.
+            }
+            index = end + 1;
         }
-        boolean assigned =
-                tokens.get(index + 1).isSymbol("=") || tokens.get(index + 1).isSymbol(":=");
-        return assigned
-                ? Optional.of(new Assign(
-                        tokens.get(index).text().toLowerCase(Locale.ROOT),
-                        tokens.get(index + 2).text()))
-                : Optional.empty();
+        return assignments.isEmpty()
+                ? Optional.empty()
+                : Optional.of(needsEngine ? new MixedAssign() : new Assign(List.copyOf(assignments)));
     }
 
     private static boolean isProxyVariable(Token token) {

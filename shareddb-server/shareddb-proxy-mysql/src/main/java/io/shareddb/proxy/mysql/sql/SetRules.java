@@ -91,7 +91,7 @@ final class SetRules {
                 || (tokens.get(index).isWord("CHAR") && tokens.get(index + 1).isWord("SET"));
     }
 
-    private static boolean isSessionScope(Token token) {
+    static boolean isSessionScope(Token token) {
         return token.isWord("SESSION") || token.isWord("LOCAL");
     }
 
@@ -185,7 +185,7 @@ final class SetRules {
     }
 
     /** Returns the index of the comma after the value, or the number of tokens. */
-    private static int endOfValue(List<Token> tokens, int start) {
+    static int endOfValue(List<Token> tokens, int start) {
         int depth = 0;
         for (int i = start; i < tokens.size(); i++) {
             Token token = tokens.get(i);
