@@ -119,10 +119,11 @@ class LostStateIT {
                 Connection plain = entry.connect()) {
             run(locking, "INSERT INTO job VALUES (1)");
             run(idle, "INSERT INTO job VALUES (2)");
-            run(plain, UPSERT);
+            run(plain, UPSERT, "SELECT REPLACE(id, 1, 2) FROM job FOR UPDATE");
             applied.set(true);
             TestProxy.eventually(() -> !programs.isStale());
             run(locking, UPSERT);
+            assertThatThrownBy(() -> run(plain, "SELECT missing FROM orders")).hasMessageContaining("missing");
             run(plain, UPSERT);
             changeLeader();
 

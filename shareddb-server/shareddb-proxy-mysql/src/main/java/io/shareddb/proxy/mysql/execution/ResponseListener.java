@@ -424,7 +424,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         List<SessionChange> visibleChanges =
                 session.isPeer() ? ok.changes() : session.state().tracked().filter(ok.changes());
         boolean announcesPrograms =
-                session.isPeer() && session.state().programs().mayChange();
+                session.isPeer() && session.state().programs().mustAnnounce();
         if (seq == 0
                 && !announcesPrograms
                 && visibleChanges.size() == ok.changes().size()) {

@@ -143,7 +143,7 @@ public final class ProxyStatements {
             case LOCAL -> Optional.of(session.state().localTransactions() ? "1" : "0");
             case LAST_ENGINE -> Optional.of(lastEngine());
             case ProgramState.CHANGED ->
-                Optional.of(Boolean.toString(session.state().programs().holdsState()));
+                Optional.of(Boolean.toString(session.state().programs().report()));
             default -> Optional.empty();
         };
     }

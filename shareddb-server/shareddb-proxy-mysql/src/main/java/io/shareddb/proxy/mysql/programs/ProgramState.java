@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the state that stored programs have left in one session on the leader's engine. The leader determines this
@@ -20,24 +21,48 @@ public final class ProgramState {
     /** The session variable in an OK packet with which the leader notifies a follower that it must query the state. */
     public static final String CHANGED = "shareddb_programs";
 
-    /** The query for the state. The leader's proxy answers it with {@link #holdsState}. */
+    /** The query for the state. The leader's proxy answers it with {@link #report}. */
     public static final String STATE_QUERY = "SELECT @@" + CHANGED;
 
     private static final int MAX_UNRESOLVED_CHARS = 4096;
 
-    /** The names and default databases of the statements that ran before the definitions were known. */
-    private Set<String> unresolvedNames = Set.of();
+    /** The names through which one statement may invoke programs. */
+    private record Usage(Set<String> names, String database, boolean writes) {
+        SessionEffects effectsIn(ProgramCatalog catalog) {
+            return catalog.effects(names, database, writes);
+        }
 
+        int chars() {
+            return names.stream().mapToInt(String::length).sum() + database.length();
+        }
+    }
+
+    /** The statements that ran before the definitions were known. */
+    private Set<Usage> unresolved = Set.of();
+
+    private @Nullable Usage unpredicted; // The current statement, if it runs before the definitions are known.
+    private boolean resolvedSinceReport;
     private SessionEffects expected = SessionEffects.NONE;
     private Set<String> locks = Set.of();
     private boolean untraceable;
     private boolean heldOnLeader;
     private boolean announced;
-    private boolean waitedForCatalog;
+    private long awaitedVersion; // 0 unless the current statement has waited for the catalog.
 
     /** Returns whether the session has, or may have, a lock or a user variable from a stored program. */
     public boolean holdsState() {
-        return untraceable || heldOnLeader || announced || !locks.isEmpty() || !unresolvedNames.isEmpty();
+        return untraceable || heldOnLeader || announced || !locks.isEmpty() || !unresolved.isEmpty();
+    }
+
+    /** Returns whether the leader must send {@link #CHANGED} with the response to the current statement. */
+    public boolean mustAnnounce() {
+        return mayChange() || resolvedSinceReport;
+    }
+
+    /** Answers a follower's {@link #STATE_QUERY} with {@link #holdsState}. */
+    public boolean report() {
+        resolvedSinceReport = false;
+        return holdsState();
     }
 
     /**
@@ -54,9 +79,11 @@ public final class ProgramState {
             String database,
             boolean backslashEscapes) {
         boolean needsCatalog = mayRunPrograms(statement) || statement.kind() == Statement.Kind.READ;
-        boolean mayWait = needsCatalog && !waitedForCatalog;
-        waitedForCatalog = false;
+        boolean mayWait = needsCatalog && awaitedVersion == 0;
+        long requiredVersion = awaitedVersion == 0 ? programs.version() : awaitedVersion;
+        awaitedVersion = 0;
         expected = SessionEffects.NONE;
+        unpredicted = null;
         if (!programs.isStale() && (untraceable || (!programs.catalog().all().changesSession() && locks.isEmpty()))) {
             return Optional.empty(); // This is the common case.
         }
@@ -66,20 +93,20 @@ public final class ProgramState {
                 && (statement.mayPin() || lacksText || !names.keys().isEmpty())) {
             CompletableFuture<Boolean> refresh = programs.refresh();
             if (mayWait && !refresh.isDone()) {
-                waitedForCatalog = true;
+                awaitedVersion = requiredVersion;
                 return Optional.of(refresh);
-            }
-            if (needsCatalog
-                    && programs.isStale()
-                    && (lacksText || names.dynamic() || !resolveLater(names, database))) {
-                expected = SessionEffects.only(Trait.UNTRACEABLE);
-                return Optional.empty();
             }
         }
         boolean writes = statement.kind() != Statement.Kind.READ && ProgramCatalog.containsWriteKeyword(names.keys());
-        expected = lacksText
-                ? programs.catalog().all()
-                : programs.catalog().effects(names.keys(), NameKey.of(database), writes);
+        Usage usage = new Usage(names.keys(), NameKey.of(database), writes);
+        if (needsCatalog && !programs.hasLoaded(requiredVersion)) {
+            if (lacksText || names.dynamic()) {
+                expected = SessionEffects.only(Trait.UNTRACEABLE);
+                return Optional.empty();
+            }
+            unpredicted = names.keys().isEmpty() ? null : usage;
+        }
+        expected = lacksText ? programs.catalog().all() : usage.effectsIn(programs.catalog());
         if (names.dynamic() && !expected.locks().isEmpty()) {
             expected = SessionEffects.only(Trait.UNTRACEABLE);
         } else if (names.keys().contains("release_lock") || names.keys().contains("release_all_locks")) {
@@ -88,16 +115,26 @@ public final class ProgramState {
         return Optional.empty();
     }
 
-    /** Remembers the names until the definitions are known. Returns false if there is no room for them. */
-    private boolean resolveLater(UsedNames names, String database) {
-        Set<String> all = new HashSet<>(unresolvedNames);
-        all.addAll(names.keys());
-        all.add(NameKey.of(database));
-        if (all.stream().mapToInt(String::length).sum() > MAX_UNRESOLVED_CHARS) {
-            return false;
+    /** Remembers the current statement while the definitions are unknown. Afterwards, returns the missed effects. */
+    private SessionEffects resolve(StoredPrograms programs) {
+        if (unpredicted != null) {
+            unresolved = new HashSet<>(unresolved);
+            unresolved.add(unpredicted);
+            unpredicted = null;
         }
-        unresolvedNames = all;
-        return true;
+        SessionEffects missed = SessionEffects.NONE;
+        if (!programs.isStale()) {
+            for (Usage usage : unresolved) {
+                missed = missed.plus(usage.effectsIn(programs.catalog()));
+            }
+        } else if (unresolved.stream().mapToInt(Usage::chars).sum() > MAX_UNRESOLVED_CHARS) {
+            missed = SessionEffects.only(Trait.UNTRACEABLE);
+        } else {
+            return missed;
+        }
+        resolvedSinceReport |= !unresolved.isEmpty();
+        unresolved = Set.of();
+        return missed.has(Trait.SETS_VARIABLE) ? SessionEffects.only(Trait.UNTRACEABLE) : missed;
     }
 
     public static boolean mayRunPrograms(Statement statement) {
@@ -111,7 +148,7 @@ public final class ProgramState {
 
     /** Returns whether the current statement may change {@link #holdsState}. */
     public boolean mayChange() {
-        return expected.changesSession() || !unresolvedNames.isEmpty();
+        return expected.changesSession() || unpredicted != null || !unresolved.isEmpty();
     }
 
     /**
@@ -131,15 +168,8 @@ public final class ProgramState {
      */
     public void refreshLocally(
             StoredPrograms programs, long connectionId, Channel engine, boolean maySet, Runnable onComplete) {
-        SessionEffects effects = expected.plus(new SessionEffects(locks, Set.of(), Set.of()));
+        SessionEffects effects = expected.plus(resolve(programs)).plus(new SessionEffects(locks, Set.of(), Set.of()));
         expected = SessionEffects.NONE;
-        if (!unresolvedNames.isEmpty() && !programs.isStale()) {
-            SessionEffects missed = programs.catalog()
-                    .effects(unresolvedNames, "", ProgramCatalog.containsWriteKeyword(unresolvedNames));
-            unresolvedNames = Set.of();
-            untraceable |= missed.has(Trait.SETS_VARIABLE);
-            effects = effects.plus(missed);
-        }
         untraceable |= effects.has(Trait.UNTRACEABLE) || (effects.has(Trait.SETS_VARIABLE) && maySet);
         locks = effects.locks();
         if (locks.isEmpty()) {
