@@ -8,11 +8,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the messages that {@code shareddb up} prints when it cannot start. */
+/** Tests the messages and the cleanup of a launcher that cannot start. */
 @Tag(Tags.SMOKE)
 class RefusedStartIT {
     @TempDir
@@ -32,6 +33,30 @@ class RefusedStartIT {
 
         assertThat(outcome.exitCode()).isEqualTo(3);
         assertThat(outcome.output()).contains("--dir: " + locked);
+    }
+
+    /** A service manager repeats a failed start forever. The exit competes with the extraction of native libraries. */
+    @Test
+    void failedStartLeavesNoTemporaryFile() throws Exception {
+        Path temporary = Files.createDirectory(directory.resolve("temporary"));
+        Path file = Files.createFile(directory.resolve("file"));
+
+        Launcher.Outcome outcome = Launcher.run(
+                directory,
+                Map.of(
+                        "DATA_DIR",
+                        file.resolve("node").toString(),
+                        "DB_INIT_PASS",
+                        "a-long-password",
+                        "CLUSTER_SECRET",
+                        "a-cluster-secret-that-enables-tls",
+                        "JAVA_TOOL_OPTIONS",
+                        "'-Djava.io.tmpdir=" + temporary + "'"),
+                "server");
+
+        assertThat(outcome.exitCode()).isEqualTo(3);
+        assertThat(outcome.output()).contains(file.toString());
+        assertThat(temporary).isEmptyDirectory();
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.tls.TlsProvider;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,23 +21,25 @@ public final class Preloader {
      * Starts a thread that ends by itself.
      *
      * @param usesTls whether the node needs BoringSSL
+     * @return completes normally when the work has ended. A process that exits earlier can leave a copy of BoringSSL
+     *     in the temporary directory.
      */
-    public static void start(String nodeName, boolean usesTls) {
-        DaemonThreads.start(nodeName + "-preload", () -> preload(usesTls));
+    public static CompletableFuture<Void> start(String nodeName, boolean usesTls) {
+        Executor thread = task -> DaemonThreads.start(nodeName + "-preload", task);
+        return CompletableFuture.runAsync(() -> preload(usesTls), thread).exceptionally(failure -> {
+            log.debug("cannot preload a library", failure); // The component that needs it reports the failure.
+            return null;
+        });
     }
 
     private static void preload(boolean usesTls) {
-        try {
-            if (usesTls) {
-                var unused = TlsProvider.fastest();
-            }
-            for (Class<?> report : List.of(PeerReport.class, NodeReport.class)) {
-                // The mapper caches the serializers and deserializers that these calls create.
-                var unusedWriter = ClusterJson.mapper().writerFor(report);
-                var unusedReader = ClusterJson.mapper().readerFor(report);
-            }
-        } catch (RuntimeException e) { // The component that needs the library reports the failure.
-            log.debug("cannot preload a library", e);
+        if (usesTls) {
+            var unused = TlsProvider.fastest();
+        }
+        for (Class<?> report : List.of(PeerReport.class, NodeReport.class)) {
+            // The mapper caches the serializers and deserializers that these calls create.
+            var unusedWriter = ClusterJson.mapper().writerFor(report);
+            var unusedReader = ClusterJson.mapper().readerFor(report);
         }
     }
 }

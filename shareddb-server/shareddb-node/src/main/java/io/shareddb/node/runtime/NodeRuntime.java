@@ -243,14 +243,18 @@ public final class NodeRuntime implements AutoCloseable {
      * @throws IOException if the directory or a port is unavailable; the message names it
      */
     public static NodeRuntime start(NodeConfig config, Consumer<RoleView> roleListener) throws IOException {
-        Preloader.start(config.nodeName(), config.trust().tls());
-        NodeRuntime node;
+        var preloading = Preloader.start(config.nodeName(), config.trust().tls());
+        NodeRuntime node = null;
         try {
             node = new NodeRuntime(config);
         } catch (IOException | UncheckedIOException | StateException e) {
             DirectoryDiagnosis.requireFreeSpace(config.dataDirectory(), e);
             DirectoryDiagnosis.requireWritable(config.dataDirectory(), e);
             throw e;
+        } finally {
+            if (node == null) {
+                preloading.join(); // The caller may end the process now.
+            }
         }
         log.info(
                 "{} starts: id={} directory={} client={} cluster={} admin={}",
