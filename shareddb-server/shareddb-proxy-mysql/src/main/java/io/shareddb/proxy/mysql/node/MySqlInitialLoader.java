@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.proxy.InitialLoader;
 import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.core.LoginRetry;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,6 +92,6 @@ final class MySqlInitialLoader implements InitialLoader {
     }
 
     private BulkConnection connect(Credentials account) throws IOException {
-        return BulkConnection.open(endpoint, account, login.attributes("127.0.0.1", false));
+        return LoginRetry.connect(() -> BulkConnection.open(endpoint, account, login.attributes("127.0.0.1", false)));
     }
 }

@@ -9,6 +9,7 @@ import io.shareddb.engine.postgresql.server.PostgresSessions.Author;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.proxy.InitialLoader;
 import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.core.LoginRetry;
 import io.shareddb.proxy.postgresql.auth.Login;
 import java.io.IOException;
 import java.io.InputStream;
@@ -172,6 +173,6 @@ public final class PostgresInitialLoader implements InitialLoader {
         }
         Properties properties = LocalConnector.properties(account, settings);
         PGProperty.PREFER_QUERY_MODE.set(properties, "simple"); // The driver then sends each statement unchanged.
-        return proxy.connect(database, properties, author);
+        return LoginRetry.connect(() -> proxy.connect(database, properties, author));
     }
 }
