@@ -128,11 +128,12 @@ final class ClusterRoutes implements AutoCloseable {
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         String operation =
                 "/v1/operations/" + started.json().at("/operation/id").asText();
-        // The node retries by itself, and gives a refusal as the reason of its state.
+        // The node retries by itself, and gives a refusal as the reason of its state. Progress also names tables.
         cell.overcome(
                 database,
                 () -> Poll.value(() -> "the reseed ends or is refused: " + node.reason(), TIMEOUT, () -> {
                     Optional<String> refusal = Optional.of(node.reason())
+                            .filter(reason -> !reason.matches("copy from \\S+: \\d+ %.*"))
                             .filter(reason -> !cell.namedIn(reason).isEmpty());
                     return refusal.isPresent()
                                     || client.api().get(operation).json().hasNonNull("endedAt")
