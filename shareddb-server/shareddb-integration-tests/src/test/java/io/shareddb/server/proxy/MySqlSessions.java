@@ -68,11 +68,6 @@ final class MySqlSessions implements SessionFamily {
     }
 
     @Override
-    public boolean reportsLostKey(List<String> answer) {
-        return answer.stream().anyMatch(line -> line.contains("has lost state (insert_id)"));
-    }
-
-    @Override
     public boolean mayEndInSwitchover(String name) {
         StateKind kind = StateKind.valueOf(name);
         return switch (kind.fate()) {

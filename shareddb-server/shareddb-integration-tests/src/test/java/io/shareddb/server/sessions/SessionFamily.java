@@ -26,11 +26,6 @@ public interface SessionFamily extends AutoCloseable {
     /** Returns whether a planned switchover may end a session that has used the templates of {@code kind}. */
     boolean mayEndInSwitchover(String kind);
 
-    /** Returns whether {@code answer} ends the session only because its last generated key is lost. */
-    default boolean reportsLostKey(List<String> answer) {
-        return false;
-    }
-
     /** Returns the lines of the templates that apply to this engine. {@link ScriptGenerator} gives the format. */
     List<String> templates() throws IOException;
 

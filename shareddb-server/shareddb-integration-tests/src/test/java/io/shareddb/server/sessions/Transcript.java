@@ -142,13 +142,7 @@ final class Transcript {
         }
         return fault != SessionFault.SWITCHOVER
                 || !claim.endsSession()
-                || script.kinds().stream().anyMatch(family::mayEndInSwitchover)
-                || (wasInterruptedBefore(index) && family.reportsLostKey(answers.get(index)));
-    }
-
-    /** A switchover reads a session's values only while the session pauses, which a racing session may never do. */
-    private boolean wasInterruptedBefore(int index) {
-        return script.racing() && claims().limit(index).anyMatch(Claim.ROLLED_BACK::equals);
+                || script.kinds().stream().anyMatch(family::mayEndInSwitchover);
     }
 
     private static List<String> partsOf(Script.Step step) {
