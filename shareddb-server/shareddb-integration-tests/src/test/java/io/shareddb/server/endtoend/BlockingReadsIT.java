@@ -45,13 +45,9 @@ class BlockingReadsIT {
         try (Connection text = follower.connect(name);
                 Connection prepared = follower.connect(name, "&useServerPrepStmts=true");
                 Connection abandoned = follower.connect(name);
-                Connection idle = follower.connect(name);
                 Connection streaming = follower.connect(name);
                 Statement stream = streaming.createStatement()) {
             Jdbc.execute(text, "SET time_zone = '+05:00'");
-            Jdbc.execute(idle, "SET shareddb_local_transactions = ON");
-            Jdbc.execute(idle, "START TRANSACTION READ ONLY");
-            Jdbc.execute(idle, "SELECT id FROM t");
             List<Future<String>> repeated = List.of(LongReads.start(text), LongReads.start(prepared));
             var unused = LongReads.start(abandoned);
             stream.setFetchSize(Integer.MIN_VALUE);
@@ -62,8 +58,6 @@ class BlockingReadsIT {
             LongReads.alter(cluster, name);
             cluster.awaitApplied();
 
-            assertThatThrownBy(() -> Jdbc.execute(idle, "SELECT id FROM t")).hasMessageContaining("READ_CONFLICT_WAIT");
-            Jdbc.execute(idle, "SELECT added FROM t");
             for (Future<String> read : repeated) {
                 assertThat(read.get()).isEqualTo("0 0,0 0");
             }

@@ -161,25 +161,6 @@ class FollowerProxyIT {
     }
 
     @Test
-    void readOnlyTransactionUsesTheLeaderOnlyIfTheEngineLags() throws Exception {
-        try (Connection connection = follower.connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute("SET shareddb_local_transactions = ON");
-            connection.setReadOnly(true);
-            connection.setAutoCommit(false);
-            assertThat(servingEngine(connection)).isEqualTo("follower");
-            connection.commit();
-            connection.setAutoCommit(true);
-            connection.setReadOnly(false);
-            assertThat(leaderEngine.clientCount()).isZero();
-            statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-            statement.execute("START TRANSACTION READ ONLY");
-            assertThat(servingEngine(connection)).isEqualTo("leader");
-            assertThatThrownBy(() -> statement.execute("DELETE FROM t")).hasMessageContaining("READ ONLY");
-        }
-    }
-
-    @Test
     void localConnectionStaysReadOnlyAfterTheSessionBecomesWritable() throws Exception {
         for (ProxyEngine engine : new ProxyEngine[] {leaderEngine, followerEngine}) {
             engine.execute(
@@ -189,7 +170,6 @@ class FollowerProxyIT {
                     "CREATE VIEW test.adding AS SELECT test.add_row()");
         }
         try (Connection connection = follower.connect()) {
-            connection.createStatement().execute("SET shareddb_local_transactions = ON");
             connection.setReadOnly(true);
             connection.setReadOnly(false);
             assertThat(ProxyEngine.queryValue(connection, "SELECT * FROM adding"))
@@ -662,7 +642,7 @@ class FollowerProxyIT {
     @Test
     void oneStatementAssignsSeveralProxyVariablesOrNone() throws Exception {
         try (Connection connection = follower.connect(
-                        "&sessionVariables=shareddb_consistency=eventual,shareddb_local_transactions=ON");
+                        "&sessionVariables=shareddb_consistency=eventual,shareddb_transaction_replay=ON");
                 Statement statement = connection.createStatement()) {
             assertThatThrownBy(() -> statement.execute("SET shareddb_consistency = node, shareddb_min_seq = 'many'"))
                     .hasMessageContaining("'many'");
@@ -673,7 +653,7 @@ class FollowerProxyIT {
 
             assertThat(ProxyEngine.queryValue(connection, "SELECT @@shareddb_consistency"))
                     .isEqualTo("eventual");
-            assertThat(ProxyEngine.queryValue(connection, "SELECT @@shareddb_local_transactions"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@shareddb_transaction_replay"))
                     .isEqualTo("1");
         }
     }

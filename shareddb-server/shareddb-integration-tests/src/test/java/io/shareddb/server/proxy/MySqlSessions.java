@@ -39,7 +39,7 @@ final class MySqlSessions implements SessionFamily {
     private static final String ACCOUNT = "app";
     /** Matches the notice about lost warnings, and a node's own error in the list. */
     private static final Pattern OWN_WARNING =
-            Pattern.compile("^ROW .*(no longer available|Shared DB refuses|the leader changed|applier|re-prepared)");
+            Pattern.compile("^ROW .*(no longer available|Shared DB refuses|the leader changed|re-prepared)");
 
     private static final List<String> SCHEMA = """
             CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, name CHAR(4) UNIQUE, n INT)
@@ -157,9 +157,7 @@ final class MySqlSessions implements SessionFamily {
                         .withCapabilities(ClientLoginConfig.DEFAULT_CAPABILITIES
                                 .with(Capability.MULTI_STATEMENTS)
                                 .without(Capability.SESSION_TRACK)));
-        if (replay) { // These sessions use both options.
-            assertThat(session.query("SET shareddb_local_transactions = ON").get(0))
-                    .startsWith("OK");
+        if (replay) {
             assertThat(session.query("SET shareddb_transaction_replay = ON").get(0))
                     .startsWith("OK");
         }

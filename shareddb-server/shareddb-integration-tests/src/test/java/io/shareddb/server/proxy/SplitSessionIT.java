@@ -10,7 +10,6 @@ import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.testing.Tags;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a session on a follower behaves like one connection, although it reads locally and opens its connection to
@@ -249,105 +247,6 @@ class SplitSessionIT {
                 assertThat(e.getMessage()).contains("re-prepared");
             }
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"mysql, false", "mysql, true", "mariadb, false", "mariadb, true"})
-    void readOnlyTransactionOfADriverStaysOnTheFollower(String driver, boolean prepared) throws Exception {
-        given("GRANT ALL ON " + database + ".* TO split");
-        cluster.awaitApplied();
-        Connection session = DriverManager.getConnection(
-                "jdbc:" + driver + "://127.0.0.1:" + cluster.follower().clientPort() + "/" + database
-                        + "?allowPublicKeyRetrieval=true&useServerPrepStmts=" + prepared
-                        + (driver.equals("mariadb") ? "&sslMode=trust" : ""),
-                "split",
-                "a password");
-        connections.add(session);
-        run(session, "SET shareddb_local_transactions = ON");
-        for (int rows = 0; rows < 4; rows += 2) {
-            cluster.awaitApplied();
-            session.setReadOnly(true);
-            assertLocal(session);
-            session.setAutoCommit(false);
-            assertLocal(session);
-            for (int i = 0; i < 2; i++) {
-                try (PreparedStatement count = session.prepareStatement("SELECT COUNT(*) FROM t");
-                        ResultSet result = count.executeQuery()) {
-                    assertThat(result.next() ? result.getInt(1) : -1).isEqualTo(rows);
-                }
-                assertLocal(session);
-                given("REPLACE INTO t (id) VALUES (" + rows + ")");
-            }
-            assertThat(run(session, "SELECT BIT_COUNT(COUNT(*)) FROM t")).isEqualTo(String.valueOf(rows / 2));
-            session.commit();
-            assertLocal(session);
-            session.setAutoCommit(true);
-            session.setReadOnly(false);
-            assertLocal(session);
-            assertThat(run(session, "INSERT INTO t (id) VALUES (" + (rows + 1) + ")"))
-                    .isEmpty();
-        }
-    }
-
-    /** Each step is a statement with its expected answer, a commit of another session, or the expected engine. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "RO; COUNT>0; INSERT; COUNT>0; local; COMMIT AND CHAIN; COUNT>1; local",
-                "RO; COUNT>0; INSERT; START TRANSACTION READ WRITE; DELETE FROM t; leader",
-                "RO; INSERT; COUNT>1; local; INSERT; SELECT total()>1; local; COMMIT; COUNT>2",
-                "RO; COUNT>0; INSERT; DELETE FROM t>error 1792; COUNT>0; local",
-                "RO; COUNT>0; INSERT; SET @a = 7; SELECT @a>7; SHOW CREATE TABLE t>t; leader; COUNT>0; local",
-                "RO; COUNT>0; INSERT; SELECT GET_LOCK('ro', 9)>1; leader; COUNT>0; SELECT RELEASE_LOCK('ro')>1",
-                "RO; COUNT>0; INSERT; CALL p()>error 1290; COUNT>0; ROLLBACK; RO; COUNT>1; INSERT; CALL p()>1",
-                "RO; COUNT>0; INSERT; SELECT own_id()>error 1290; SELECT id FROM t LOCK IN SHARE MODE>error 1290",
-                "RO; COUNT>0; CALL p()>0; INSERT; COUNT>0; leader; DELETE FROM t>error 1792",
-                "RO; COUNT>0; SAVEPOINT a; INSERT; ROLLBACK TO a; COUNT>0; local",
-                "RO; COUNT>0; INSERT; SELECT tune()>error 1290",
-                "RO; COUNT>0; INSERT; START TRANSACTION READ ONLY, WITH CONSISTENT SNAPSHOT; COUNT>1; leader",
-                "SELECT 1 AS own_id FROM t UNION SELECT 1>1; local",
-                "RO; SAVEPOINT a; COUNT>0; leader; ROLLBACK TO a",
-                "LEVEL READ COMMITTED; RO; COUNT>0; INSERT; COUNT>1; local; CALL p()>1; DELETE FROM t>error 1792",
-                "RO; SHOW TABLES>t; SELECT total()>0; leader",
-                "LEVEL SERIALIZABLE; RO; COUNT>0; leader",
-                "MANUAL; COUNT>0; INSERT; SHOW TABLE STATUS>t; COUNT>0; local; COMMIT; INSERT; CALL p()>2",
-                "MANUAL; COUNT>0; SET SESSION TRANSACTION READ WRITE; COMMIT; INSERT; DELETE FROM t; ROLLBACK; COUNT>1",
-                "START TRANSACTION READ ONLY, WITH CONSISTENT SNAPSHOT; INSERT; COUNT>0; leader",
-                "CREATE TEMPORARY TABLE t (id INT); RO; INSERT INTO t VALUES (1); COUNT>1; leader",
-                "SET shareddb_local_transactions = DEFAULT; RO; COUNT>0; leader"
-            })
-    void readOnlyTransactionKeepsItsSnapshotOrFailsClearly(String script) throws Exception {
-        given(
-                "GRANT ALL ON " + database + ".* TO split",
-                "CREATE PROCEDURE p() SELECT COUNT(*) FROM t",
-                "CREATE FUNCTION total() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM t)",
-                "CREATE FUNCTION tune() RETURNS INT NO SQL BEGIN SET GLOBAL long_query_time = 9; RETURN 1; END",
-                "CREATE FUNCTION own_id() RETURNS INT NO SQL RETURN @@server_id");
-        cluster.awaitApplied();
-        Connection session = connect(APP, "&useLocalSessionState=true");
-        assertThat(run(session, "SELECT @@shareddb_local_transactions")).isEqualTo("0");
-        run(session, "SET shareddb_local_transactions = ON");
-        String steps = script.replace("RO;", "START TRANSACTION READ ONLY;")
-                .replace("COUNT", "SELECT COUNT(*) FROM t")
-                .replace("LEVEL", "SET SESSION TRANSACTION ISOLATION LEVEL")
-                .replace("MANUAL", "SET SESSION TRANSACTION READ ONLY; SET autocommit = 0");
-        int id = 0;
-        for (String step : steps.split("; ", -1)) {
-            String[] parts = (step + ">").split(">", -1);
-            switch (step) {
-                case "INSERT" -> {
-                    given("INSERT INTO t (id) VALUES (" + id++ + ")");
-                    cluster.awaitApplied();
-                }
-                case "local", "leader" ->
-                    assertThat(run(session, "SELECT @@shareddb_last_engine")).isEqualTo(step);
-                default -> assertThat(run(session, parts[0])).as(step).isEqualTo(parts[1]);
-            }
-        }
-    }
-
-    private static void assertLocal(Connection session) {
-        assertThat(run(session, "SELECT @@shareddb_last_engine")).isEqualTo("local");
     }
 
     private Connection connect(Credentials account, String options) throws SQLException {

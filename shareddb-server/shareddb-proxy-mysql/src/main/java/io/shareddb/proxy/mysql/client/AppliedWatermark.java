@@ -88,11 +88,6 @@ public final class AppliedWatermark {
         return seq <= appliedSeq || seq <= history.appliedSeq();
     }
 
-    /** Returns the latest transaction that this node's engine is known to have applied. */
-    public long appliedSeq() {
-        return Math.max(appliedSeq, history.appliedSeq());
-    }
-
     /** Returns whether the engine is known to need longer to catch up than a read may wait. */
     public boolean isFarBehind() {
         long timedOut = timedOutSeq;

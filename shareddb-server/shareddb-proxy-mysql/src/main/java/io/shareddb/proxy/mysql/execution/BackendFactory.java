@@ -334,7 +334,7 @@ final class BackendFactory {
                 // MySQL's status flag shows autocommit as on until the variable changes.
                 setup.addAll(List.of("SET autocommit = 1", "SET autocommit = 0"));
             }
-        } else { // Only a recorded setting turns a reader's autocommit off.
+        } else { // A session reads locally only while its autocommit is on.
             setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(versionOf(backend)) + " = 1");
         }
         setUp(backend, attempt, setup);

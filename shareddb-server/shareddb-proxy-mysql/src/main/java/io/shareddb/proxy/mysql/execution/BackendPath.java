@@ -80,8 +80,7 @@ abstract class BackendPath {
         session.state().beginStatement(request.statement(), session.metrics());
         ResponseListener response = newResponseListener(execution, request, backend);
         execution.markSent(response);
-        // The other backend may have the transaction.
-        if (role == ConnectionRole.READER ? request.isContinuation() : response.isBesideLocalTransaction()) {
+        if (role == ConnectionRole.READER && request.isContinuation()) { // A transaction may have begun on the leader.
             response.stream().replaceSessionFlags(session.state().lastStatus());
         }
         request.editRows(response.stream());

@@ -5,21 +5,17 @@ import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.replay.LocalTransactions;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
-import io.shareddb.proxy.mysql.state.PreparedStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the backend for a command by describing the session and the command to the {@link Router}. Event
- * loop only.
+ * Selects the backend for a command by describing the session and the command to the {@link Router}. Has no side
+ * effects. Event loop only.
  */
 final class BackendSelector implements Router.RoutingContext {
     private final Session session;
-    private final LocalTransactions local;
 
-    BackendSelector(Session session, LocalTransactions local) {
-        this.local = local;
+    BackendSelector(Session session) {
         this.session = session;
     }
 
@@ -29,23 +25,6 @@ final class BackendSelector implements Router.RoutingContext {
      */
     @Nullable
     ConnectionRole select(RoleView view, Execution execution) {
-        Request request = execution.request();
-        String sql = request instanceof ClientCommand command
-                ? (command.runsStatement() ? command.executedText() : "")
-                : request.text();
-        PreparedStatement prepared = request.prepared();
-        String database = prepared == null ? session.state().variables().database() : prepared.database();
-        boolean claimed = local.claims(view, request.statement(), sql, database);
-        Backend required = request.requiredBackend();
-        if (required != null) {
-            return required.route().role();
-        }
-        if (claimed
-                && !needsLeader(execution)
-                && request.hasResponse()
-                && (hasLocalConnection() || isEngineRunning())) {
-            return ConnectionRole.READER;
-        }
         return switch (Router.route(Router.Role.of(view), requirementOf(execution), this)) {
             case LOCAL -> ConnectionRole.READER;
             case LEADER -> ConnectionRole.WRITER;
@@ -53,16 +32,9 @@ final class BackendSelector implements Router.RoutingContext {
         };
     }
 
-    private boolean needsLeader(Execution execution) {
-        return execution.requiresLeader()
-                || execution.request().large()
-                || (execution.request() instanceof ClientCommand command && command.leaderProxyStatement() != null)
-                || (execution.prefersLeader() && isLeaderKnown());
-    }
-
     private Router.EngineRequirement requirementOf(Execution execution) {
         Request request = execution.request();
-        if (needsLeader(execution)) {
+        if (execution.requiresLeader() || request.large() || (execution.prefersLeader() && isLeaderKnown())) {
             return Router.EngineRequirement.LEADER;
         }
         Target target = request.statement().target();

@@ -298,9 +298,6 @@ public final class CommandExecutor implements Backend.Owner {
     /** Abandons the read that {@code backend} runs on this node's engine. Returns false if the read must continue. */
     public boolean evictRead(Backend backend, ReadEviction eviction) {
         ResponseListener read = active.inFlight();
-        if (eviction == ReadEviction.REPEATABLE && !session.state().local().needsCurrentData()) {
-            return false; // The leader lacks the snapshot.
-        }
         if (read == null || read.backend() != backend) {
             return backend.isBusy() && eviction != ReadEviction.REPEATABLE; // A lost internal query is repeated.
         }
@@ -311,18 +308,6 @@ public final class CommandExecutor implements Backend.Owner {
         lossHandler.dismissIdlePeer();
         session.nextCommand();
         return true;
-    }
-
-    /** Closes the connection of a local transaction that may block the applier, even between its statements. */
-    public void evictTransaction(ReadEviction eviction) {
-        Backend reader = session.backends().get(ConnectionRole.READER);
-        if (reader != null
-                && session.state().local().mustYield(eviction)
-                && !evictRead(reader, eviction)
-                && !reader.isBusy()) {
-            session.metrics().increment(ProxyCounter.EVICTED_READS);
-            lossHandler.onBackendLost(reader);
-        }
     }
 
     /** Kills the session. If a backend is executing a command, the session closes when the command completes. */
@@ -480,7 +465,6 @@ public final class CommandExecutor implements Backend.Owner {
         }
 
         private void onTracked(ResponseListener response) {
-            steps.onTracked(response);
             AutocommitWrapper wrapper = continuity.wrapper();
             boolean open =
                     session.state().inTransaction() || session.state().lost().transactionLost();

@@ -25,7 +25,6 @@ import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -128,9 +127,6 @@ final class ConnectionLossHandler {
         } else if (!session.isPeer() && (ends || continuity.isRecovering())) {
             rollBack(execution);
         } else {
-            if (error.equals(ProxyErrors.snapshotLost())) {
-                onRollbackReported(execution.request());
-            }
             active.fail(error);
         }
     }
@@ -215,11 +211,6 @@ final class ConnectionLossHandler {
 
     /** Keeps the loss for the next command if this one has no response, or if drivers hide its error. */
     private void onRollbackReported(Request failed) {
-        if (session.state().local().isOpen()) {
-            session.state().endLocalTransaction();
-            session.state().lost().add(StateKind.TRANSACTION);
-            Optional.ofNullable(backends.get(ConnectionRole.READER)).ifPresent(this::onBackendLost);
-        }
         continuity.reset();
         if (failed instanceof ClientCommand command
                 && (command.runsStatement() || command.isContinuation() || command.command() == CommandCode.INIT_DB)
@@ -418,7 +409,7 @@ final class ConnectionLossHandler {
             }
             case ROLLED_BACK, EVICTED -> {
                 ErrPacket error = outcome == Outcome.EVICTED ? ProxyErrors.readEvicted() : ProxyErrors.rolledBack();
-                if (outcome == Outcome.ROLLED_BACK || session.state().local().isOpen()) {
+                if (outcome == Outcome.ROLLED_BACK) {
                     onRollbackReported(response.request());
                     metrics.increment(ProxyCounter.ROLLBACKS);
                 }

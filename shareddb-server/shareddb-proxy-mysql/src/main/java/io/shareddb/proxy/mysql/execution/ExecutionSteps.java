@@ -3,7 +3,6 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.transport.MemberAddress;
@@ -19,7 +18,6 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.replay.LocalTransactions;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.DeferredReads;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
@@ -68,8 +66,6 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private final BackendFactory backendFactory;
 
     private final ReadGate readGate;
-    private final AppliedWatermark watermark;
-    private final LocalTransactions local;
     private final SessionSync sessionSync;
     private @Nullable ScheduledFuture<?> retryTimer;
     private @Nullable Execution stepExecution; // The command whose step is in progress.
@@ -104,9 +100,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         this.idleReaper = idleReaper;
         this.backends = session.backends();
         this.loop = session.channel().eventLoop();
-        this.watermark = watermark;
-        this.local = new LocalTransactions(session);
-        this.backendSelector = new BackendSelector(session, local);
+        this.backendSelector = new BackendSelector(session);
         this.backendFactory = newBackendFactory.apply(this);
         this.readGate = new ReadGate(session, watermark, this::stepCompleted);
         this.sessionSync = new SessionSync(readGate, this);
@@ -140,7 +134,9 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             lossHandler.rollBack(execution); // A cursor or long data was lost with the backend.
             return;
         }
-        ConnectionRole role = backendSelector.select(view, execution);
+        ConnectionRole role = requiredBackend == null
+                ? backendSelector.select(view, execution)
+                : requiredBackend.route().role();
         DeferredReads deferred = session.state().deferred();
         if (!deferred.isEmpty()
                 && (role == null
@@ -161,8 +157,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             }
             return;
         }
-        if (session.state().local().needsCurrentData()
-                && readGate.needsReadIndex(execution, session.state(), view.writable(), session.isPeer())) {
+        if (readGate.needsReadIndex(execution, session.state(), view.writable(), session.isPeer())) {
             fetchReadIndex(view, execution);
             return;
         }
@@ -201,8 +196,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         stepPending = true;
         stepExecution = execution;
         execution.enterPhase(Execution.Phase.SYNCING);
-        if (sessionSync.startNextStep(backend, execution, session.state())
-                || beginLocalStep(execution.request(), backend)) {
+        if (sessionSync.startNextStep(backend, execution, session.state())) {
             return;
         }
         Request request = execution.request();
@@ -222,26 +216,6 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             endSteps(execution);
             completeLogin(backend);
         }
-    }
-
-    /** Starts the step that a read-only transaction needs before {@code request}. Returns false if there is none. */
-    private boolean beginLocalStep(Request request, Backend backend) {
-        if (request.isContinuation() || continuity.mayHaveWritten()) {
-            return false;
-        }
-        var toPrepare = request instanceof ClientCommand command ? command.statementToPrepare() : null;
-        var step = local.prepare(backend, toPrepare == null ? request.statement() : toPrepare, watermark);
-        if (step != null) {
-            step.thenAccept(error -> error.ifPresentOrElse(this::stepFailed, this::stepCompleted));
-        }
-        return step != null;
-    }
-
-    /** Records the effect of a response on the local transaction, once the session has the current status flags. */
-    void onTracked(ResponseListener response) {
-        ClientCommand command = response.request();
-        boolean read = command.runsStatement() && command.readsRows();
-        local.onCompleted(response.backend(), command.statement(), response.failed(), read, response.accesses());
     }
 
     private void endSteps(Execution execution) {
@@ -426,9 +400,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                 }
             }
         });
-        // A local transaction outlives a promotion, but its locks must not delay a reseed.
-        boolean keepsReader = session.state().local().isOpen() && view.state() != NodeState.RESEEDING;
-        if (!keepsReader && !session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
+        if (!session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
             backends.closeStaleReader(view);
         }
     }

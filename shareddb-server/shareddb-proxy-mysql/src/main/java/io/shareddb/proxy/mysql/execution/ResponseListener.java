@@ -102,7 +102,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     private final long startNanos = System.nanoTime();
     private long rowsChanged;
     private boolean fullScan;
-    private String accesses = "";
     private @Nullable ObservedWaits observedWaits;
     private @Nullable ResponseDigest digest;
 
@@ -162,11 +161,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     @Nullable
     ResponseDigest digest() {
         return digest;
-    }
-
-    /** Returns the transaction state that the engine has reported, or an empty string. */
-    String accesses() {
-        return accesses;
     }
 
     boolean warned() {
@@ -233,7 +227,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     boolean mayHaveChangedSession() {
         Statement statement = request.statement();
         return failed
-                || isBesideLocalTransaction()
                 || stateChanged
                 || variables != null
                 || statement.kind() == Statement.Kind.SET
@@ -242,11 +235,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                 || (!statement.removesPins().isEmpty()
                         && !session.state().pins().isEmpty())
                 || !session.state().programs().isCurrent();
-    }
-
-    boolean isBesideLocalTransaction() {
-        return backend.route().role() == ConnectionRole.WRITER
-                && session.state().local().isOpen();
     }
 
     /** Detaches this listener from its session. The results of pending waits are then ignored. */
@@ -348,8 +336,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                 session.state().onVariableChanged(variable.name(), variable.value());
             } else if (change instanceof SessionChange.StateChange state) {
                 stateChanged |= state.changed();
-            } else if (change instanceof SessionChange.TransactionState state) {
-                accesses = state.letters();
             } else if (change instanceof SessionChange.Gtids gtids) {
                 committed = gtids.text();
             } else if (change instanceof SessionChange.Schema schema) {

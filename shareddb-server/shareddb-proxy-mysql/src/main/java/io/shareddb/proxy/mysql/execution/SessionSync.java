@@ -51,10 +51,7 @@ final class SessionSync {
                 || request.statement().kind() == Kind.SET;
         boolean dependsOnData = request.readsRows() || request.statement().kind() == Kind.USE;
         boolean mustWait = (!database.isEmpty() && !noTables) || (dependsOnData && !refersToLastStatement);
-        if (!writer
-                && mustWait
-                && state.local().needsCurrentData()
-                && readGate.startNextStep(backend, execution, state)) {
+        if (!writer && mustWait && readGate.startNextStep(backend, execution, state)) {
             return true;
         }
         if (!missing.isEmpty()) {

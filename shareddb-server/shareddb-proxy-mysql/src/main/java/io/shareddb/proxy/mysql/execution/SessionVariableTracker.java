@@ -7,7 +7,6 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.programs.ProgramState;
-import io.shareddb.proxy.mysql.replay.LocalTransactions;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
@@ -84,16 +83,7 @@ final class SessionVariableTracker {
         if (response.interrupted()) {
             cleanup.addAll(request.cleanup());
         }
-        if (response.isBesideLocalTransaction()
-                && !state.isAutocommit()
-                && (response.failed() || response.accesses().startsWith("I"))) {
-            cleanup.add(LocalTransactions.ROLLBACK); // The statement may have opened a second transaction.
-        }
         if (response.failed()
-                && backend.route().role() == ConnectionRole.READER
-                && state.local().isAlive()) {
-            refreshTransactionStatus(response);
-        } else if (response.failed()
                 && backend.route().role() == ConnectionRole.WRITER
                 && (state.inTransaction()
                         || !state.lastStatus().has(StatusFlag.AUTOCOMMIT)
@@ -125,7 +115,7 @@ final class SessionVariableTracker {
             if (result.error().isPresent()) {
                 onStatusLost(response);
             } else {
-                state.onResponse(backend.route().role(), result.status());
+                state.onResponse(ConnectionRole.WRITER, result.status());
             }
             refreshProgramState(response);
         });

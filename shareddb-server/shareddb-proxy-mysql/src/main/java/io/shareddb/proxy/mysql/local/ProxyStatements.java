@@ -46,7 +46,6 @@ public final class ProxyStatements {
     private static final String MIN_SEQ = "shareddb_min_seq";
     private static final String TRACK_SEQ = "shareddb_track_seq";
     private static final String REPLAY = "shareddb_transaction_replay";
-    private static final String LOCAL = "shareddb_local_transactions";
     private static final String LAST_ENGINE = "shareddb_last_engine";
     private static final String SESSIONS = "sessions";
 
@@ -140,7 +139,6 @@ public final class ProxyStatements {
             case MIN_SEQ -> Optional.of(Long.toString(session.state().position().minSeq()));
             case TRACK_SEQ -> Optional.of(session.state().tracked().seq() ? "1" : "0");
             case REPLAY -> Optional.of(session.state().replaysTransactions(session.config()) ? "1" : "0");
-            case LOCAL -> Optional.of(session.state().localTransactions() ? "1" : "0");
             case LAST_ENGINE -> Optional.of(lastEngine());
             case ProgramState.CHANGED ->
                 Optional.of(Boolean.toString(session.state().programs().report()));
@@ -189,17 +187,13 @@ public final class ProxyStatements {
                         return failure(ProxyErrors.wrongValue(variable, value, "a number from @@shareddb_seq"));
                     }
                 }
-                case TRACK_SEQ, REPLAY, LOCAL -> {
+                case TRACK_SEQ, REPLAY -> {
                     Optional<Boolean> wanted = parseBoolean(value);
                     if (wanted.isEmpty()) {
                         return failure(ProxyErrors.wrongValue(variable, value, "ON, OFF or DEFAULT"));
                     }
                     changes.add(
-                            switch (variable) {
-                                case TRACK_SEQ -> () -> state.tracked().seq(wanted.get());
-                                case REPLAY -> () -> state.transactionReplay(reset ? null : wanted.get());
-                                default -> () -> state.localTransactions(wanted.get());
-                            });
+                            variable.equals(TRACK_SEQ) ? () -> state.tracked().seq(wanted.get()) : () -> state.transactionReplay(reset ? null : wanted.get()));
                 }
                 case LostState.VARIABLE, LostState.COUNTS_VARIABLE -> {
                     if (!session.isPeer()) {

@@ -9,7 +9,6 @@ import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
-import io.shareddb.proxy.mysql.sql.TransactionUse;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -93,11 +92,6 @@ final class ProgramCatalog {
                                 name,
                                 new Scope(database, false),
                                 SessionEffects.only(SessionEffects.Trait.NEEDS_LEADER));
-                    } else if (body.endsWith("#FUNCTION") && TransactionUse.mayNeedLeader(body)) {
-                        changed |= add(
-                                name,
-                                new Scope(database, false),
-                                SessionEffects.only(SessionEffects.Trait.USES_SERVER_STATE));
                     }
                     changed |= add(
                             name,

@@ -51,9 +51,7 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
         SETS_VARIABLE,
         RELEASES_LOCKS,
         /** A statement that uses the program looks like a plain read, but only the leader can answer it. */
-        NEEDS_LEADER,
-        /** The function may depend on its server, so a local transaction must not call it. */
-        USES_SERVER_STATE
+        NEEDS_LEADER
     }
 
     SessionEffects {

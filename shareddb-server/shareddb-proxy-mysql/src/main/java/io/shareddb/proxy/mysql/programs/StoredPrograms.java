@@ -171,13 +171,6 @@ public final class StoredPrograms {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether the programs in {@code sql} are known to have no effects, and not to need the leader. */
-    public boolean arePlain(String sql, String database, boolean escapes) {
-        return !isStale()
-                && catalog.effects(UsedNames.of(sql, escapes).keys(), NameKey.of(database), false)
-                        .isEmpty();
-    }
-
     ProgramCatalog catalog() {
         return catalog;
     }

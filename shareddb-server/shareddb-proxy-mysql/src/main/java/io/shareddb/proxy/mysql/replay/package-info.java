@@ -1,4 +1,4 @@
-/** Continues transactions on another engine: replays lost ones, and places read-only ones. */
+/** Replays a lost transaction on the next leader, and compares the answers. */
 @ApiStatus.Internal
 @NullMarked
 package io.shareddb.proxy.mysql.replay;

@@ -367,14 +367,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         }
         Runnable response = () -> client.reply(OkPacket.of(session.state().lastStatus()));
         SessionState state = session.state();
-        CompletableFuture<?>[] pings = session.backends().all().stream()
+        session.backends().all().stream()
                 .filter(backend -> state.deferred().needs(backend)
-                        || state.local().isOpen()
                         || (backend.route().role() == ConnectionRole.WRITER && state.isPinned()))
                 .filter(Backend::isIdle)
-                .map(backend -> InternalQuery.ping(backend).toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(pings).thenRun(response);
+                .findFirst()
+                .ifPresentOrElse(backend -> InternalQuery.ping(backend).thenRun(response), response);
     }
 
     private void kill(KillStatement kill) {

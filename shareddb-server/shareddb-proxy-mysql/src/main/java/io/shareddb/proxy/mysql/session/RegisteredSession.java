@@ -213,7 +213,6 @@ final class RegisteredSession implements SessionHandle {
 
     @Override
     public Optional<Long> evictRead(Set<Long> connections, ReadEviction eviction) {
-        executor.evictTransaction(eviction);
         return session.backends().all().stream()
                 .filter(backend -> backend.route().local() && connections.contains(backend.threadId()))
                 .filter(backend -> !executor.evictRead(backend, eviction))

@@ -28,7 +28,8 @@ final class SetRules {
             Set.of("TRANSACTION_ISOLATION", "TX_ISOLATION", "TRANSACTION_READ_ONLY", "TX_READ_ONLY");
 
     /**
-     * Transaction settings. They run on the leader, unless they belong to a local read-only transaction.
+     * Transaction settings. They apply only to the connection to the leader, because the local connection stays
+     * read-only.
      */
     private static final Set<String> LEADER_ONLY =
             Set.of("AUTOCOMMIT", "TX_READ_ONLY", "TRANSACTION_READ_ONLY", "SQL_LOG_BIN");

@@ -5,7 +5,6 @@ import io.shareddb.proxy.mysql.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -28,11 +27,7 @@ public final class SessionSettings {
     private static final long ENTRY_BYTES = 128;
     private static final long NAME_BYTES = 48;
     private static final int MAX_ENTRIES = 2 * NEARLY_FULL_ENTRIES;
-    private static final Set<String> ACCESS_MODE =
-            Set.of("tx_read_only", "transaction_read_only", Statement.Effect.SETS_ACCESS_MODE.name());
-    static final Set<String> ISOLATION =
-            Set.of("tx_isolation", "transaction_isolation", Statement.Effect.SETS_ISOLATION.name());
-    private static final Pattern PLAIN_STATEMENT = Pattern.compile("(?!.*--)[\\w @.=';-]+");
+    private static final Set<String> ACCESS_MODE_VARIABLES = Set.of("tx_read_only", "transaction_read_only");
     private static final Set<String> PARSER_SETTINGS = Set.of(
             "sql_mode", "character_set_client", "character_set_connection", Statement.Effect.SETS_CHARSET.name());
     private static final Pattern VARIABLE_NAME = Pattern.compile("[a-z0-9_]+");
@@ -59,7 +54,7 @@ public final class SessionSettings {
      * @param version its position in the order, from 1
      * @param names the {@linkplain Statement#settingNames names} of the settings that it changes
      * @param sql the statement
-     * @param leaderOnly whether it must not be replayed on a read-only connection
+     * @param leaderOnly whether it is a transaction setting, which must not be replayed on a read-only connection
      */
     public record Entry(long version, List<String> names, String sql, boolean leaderOnly) {}
 
@@ -69,7 +64,7 @@ public final class SessionSettings {
         if (entries.size() == MAX_ENTRIES) {
             overflowed = true;
         } else {
-            entries.add(new Entry(++version, names, sql, leaderOnly && !names.equals(List.of("autocommit"))));
+            entries.add(new Entry(++version, names, sql, leaderOnly));
         }
         retainedBytes = entries.stream()
                 .mapToLong(entry ->
@@ -97,9 +92,10 @@ public final class SessionSettings {
             return false;
         }
         boolean isNull = value.isEmpty() || (text.isEmpty() && variable.startsWith("character_set_"));
+        boolean disablesAutocommit = variable.equals("autocommit") && !(text.equals("ON") || text.equals("1"));
         String sql = "SET SESSION " + variable + " = "
                 + (isNull ? "NULL" : numeric ? text : "'" + text.replace("'", "''") + "'");
-        add(List.of(variable), sql, ACCESS_MODE.contains(variable));
+        add(List.of(variable), sql, disablesAutocommit || ACCESS_MODE_VARIABLES.contains(variable));
         return true;
     }
 
@@ -148,7 +144,7 @@ public final class SessionSettings {
      * Returns whether there are so many entries that further ones may not fit. The session must then execute all
      * statements on one connection.
      */
-    public boolean isNearlyFull() {
+    boolean isNearlyFull() {
         return entries.size() >= NEARLY_FULL_ENTRIES;
     }
 
@@ -163,21 +159,6 @@ public final class SessionSettings {
                 .filter(entry -> entry.names().stream().anyMatch(PARSER_SETTINGS::contains))
                 .map(Entry::sql)
                 .toList();
-    }
-
-    /** Returns the last assignment to one of {@code names} in upper case, or "" if it has comments or other parts. */
-    Optional<String> lastStatement(Set<String> names) {
-        return entries.stream()
-                .filter(entry -> entry.names().stream().anyMatch(names::contains))
-                .reduce((earlier, later) -> later)
-                .map(entry -> PLAIN_STATEMENT.matcher(entry.sql()).matches()
-                        ? entry.sql().toUpperCase(Locale.ROOT)
-                        : "");
-    }
-
-    /** Returns whether the session has certainly made its transactions read-only. */
-    public boolean isReadOnly() {
-        return lastStatement(ACCESS_MODE).orElse("").contains("READ ONLY");
     }
 
     public long version() {

@@ -33,7 +33,6 @@ public final class SessionState {
     private final TrackedChanges tracked = new TrackedChanges();
     private final ProgramState programs = new ProgramState();
     private final TransactionState transaction = new TransactionState();
-    private final LocalTransaction local = new LocalTransaction();
     private final Pins pins = new Pins(variables);
     private final DeferredBegin deferredBegin = new DeferredBegin(variables);
     private final ReadPosition position = new ReadPosition();
@@ -45,7 +44,6 @@ public final class SessionState {
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
-    private boolean localTransactions;
     private boolean peerSetting;
     private boolean writerRequested;
     private boolean insertIdUnknown;
@@ -130,52 +128,7 @@ public final class SessionState {
 
     /** Records the status flags of a response on the connection with the role {@code role}. */
     public void onResponse(ConnectionRole role, ServerStatus status) {
-        if (role == ConnectionRole.READER || !local.isOpen()) {
-            transaction.onResponse(role, status);
-        }
-    }
-
-    public LocalTransaction local() {
-        return local;
-    }
-
-    /** Forgets the local transaction, which has been rolled back. */
-    public void endLocalTransaction() {
-        local.restart(null);
-        transaction.onTransactionEnded();
-    }
-
-    /** Returns whether the session allows read-only transactions on a follower's engine. */
-    public boolean localTransactions() {
-        return localTransactions;
-    }
-
-    public void localTransactions(boolean allowed) {
-        localTransactions = allowed;
-    }
-
-    /** Returns whether the session's state allows a local transaction to begin. */
-    public boolean mayBeginLocally() {
-        return localTransactions
-                && !hasLeaderState()
-                && !lost.any()
-                && deferred.isEmpty()
-                && loginDefaults != null
-                && loginDefaults.autocommit()
-                && commitsPlainly()
-                && !mayExpireTransactions()
-                && (hasIsolation("REPEATABLE") || hasIsolation("COMMITTED"));
-    }
-
-    /** Returns whether the session's isolation level certainly has {@code word} in its name. */
-    public boolean hasIsolation(String word) {
-        String level = variables
-                .lastStatement(SessionSettings.ISOLATION)
-                .orElse(
-                        loginDefaults == null
-                                ? ""
-                                : loginDefaults.value(loginDefaults.variables().get(1)));
-        return !level.contains("UNCOMMITTED") && level.contains(word);
+        transaction.onResponse(role, status);
     }
 
     /** Returns the {@link System#nanoTime} at which the open transaction began. */
@@ -229,17 +182,14 @@ public final class SessionState {
         transactionReplay = enabled;
     }
 
-    /** Returns whether every statement must run on the leader, unless it belongs to a local transaction. */
+    /** Returns whether every statement must run on the connection to the leader. */
     public boolean isPinned() {
-        return hasLeaderState() || !transaction.isAutocommit() || local.isOpen();
-    }
-
-    private boolean hasLeaderState() {
         return !pins.isEmpty()
                 || programs.holdsState()
                 || variables.isNearlyFull()
                 || variables.autoIsNull()
-                || inTransaction();
+                || inTransaction()
+                || !transaction.isAutocommit();
     }
 
     /**
@@ -468,7 +418,7 @@ public final class SessionState {
             lost.add(StateKind.SEQUENCE_VALUE);
             lost.add(StateKind.LAST_GTID);
         }
-        if (!deferredBegin.isPending() && !local.isOpen()) {
+        if (!deferredBegin.isPending()) {
             transaction.onTransactionEnded();
         }
     }

@@ -18,10 +18,6 @@ final class TransactionState {
             if (begins) {
                 transactionStartNanos = System.nanoTime();
             }
-        } else { // The connection to the leader gets the same autocommit mode before its next use.
-            writerStatus = status.has(StatusFlag.AUTOCOMMIT)
-                    ? writerStatus.with(StatusFlag.AUTOCOMMIT)
-                    : writerStatus.without(StatusFlag.AUTOCOMMIT);
         }
     }
 

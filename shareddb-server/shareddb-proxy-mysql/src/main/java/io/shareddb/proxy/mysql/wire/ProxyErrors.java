@@ -236,22 +236,7 @@ public final class ProxyErrors {
                 1213,
                 "40001",
                 "the read was ended because this node's applier waited for a lock (READ_CONFLICT_WAIT); repeat it, or"
-                        + " use a read-write transaction to run it on the leader");
-    }
-
-    public static ErrPacket snapshotLost() {
-        return new ErrPacket(
-                1213,
-                "40001",
-                "the read-only transaction lost its engine connection, or blocked this node's applier"
-                        + " (READ_CONFLICT_WAIT); try restarting it");
-    }
-
-    public static ErrPacket snapshotIsLocal() {
-        return refused(new StatementPolicy.Refusal(
-                "this statement",
-                "it needs the leader, but the read-only transaction has its snapshot on a follower;"
-                        + " restart the transaction, or SET shareddb_local_transactions = OFF beforehand"));
+                        + " use a transaction to run it on the leader");
     }
 
     /**
