@@ -27,7 +27,7 @@ class ApiReferenceTest {
             new Section("Settings", List.of("settings")),
             new Section("Data and queries", List.of("data")),
             new Section("Sessions and statements", List.of("session", "statement")),
-            new Section("Transactions and change stream", List.of("history", "origin", "outcome", "change")),
+            new Section("Transactions and change stream", List.of("history", "origin", "change")),
             new Section("Backups", List.of("backup")),
             new Section("Restores and branches", List.of("restore")),
             new Section("Login and API tokens", List.of("login", "token")),

@@ -19,7 +19,6 @@ import io.shareddb.api.v1.data.DataEndpoints;
 import io.shareddb.api.v1.history.ChangeEndpoints;
 import io.shareddb.api.v1.history.HistoryEndpoints;
 import io.shareddb.api.v1.history.OriginEndpoints;
-import io.shareddb.api.v1.history.OutcomeEndpoints;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineProcess;
@@ -85,8 +84,7 @@ final class UnsupportedFeatures implements AutoCloseable {
                 new CheckEndpoints(check, operations, nodes),
                 new DataEndpoints(NO_SQL, backups::connectionsAt),
                 new HistoryEndpoints(this::noHistory, origins, NO_SQL, Optional.empty(), clock),
-                new ChangeEndpoints(Optional::empty, this::noHistory, () -> false),
-                new OutcomeEndpoints(this::noHistory));
+                new ChangeEndpoints(Optional::empty, this::noHistory, () -> false));
     }
 
     List<EndpointGroup> groups() {

@@ -3,10 +3,8 @@ package io.shareddb.engine.history;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.origin.Origin;
 import io.shareddb.engine.history.origin.OriginJournal;
-import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.history.search.HistoryIndex;
 import io.shareddb.engine.history.search.TransactionHistory;
-import io.shareddb.log.NodeId;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
@@ -18,9 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -34,7 +30,6 @@ public final class NodeHistory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHistory.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
-    private static final int MAX_QUEUED_QUERIES = 1_000;
     private static final int SHUTDOWN_TIMEOUT_SECONDS = 5;
 
     private final LogHistory history;
@@ -42,37 +37,21 @@ public final class NodeHistory implements AutoCloseable {
     private final HistoryIndex index;
     private final TransactionHistory transactions;
     private final OriginJournal origins;
-    private final CommitOutcomes outcomes;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ScheduledThreadPoolExecutor maintenanceExecutor =
             new ScheduledThreadPoolExecutor(2, DaemonThreads.factory("history"));
-    private final ThreadPoolExecutor queryExecutor = new ThreadPoolExecutor(
-            2,
-            2,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
-            DaemonThreads.factory("outcomes"));
 
     /**
      * Creates the components. No task runs before {@link #start}. The caller must delete {@code directory} whenever the
      * log is replaced.
      */
-    public NodeHistory(
-            NodeId localId,
-            Path directory,
-            LogHistory history,
-            ChangeDecoder decoder,
-            CommitOutcomes.Leader leader,
-            boolean recordsStatements)
+    public NodeHistory(Path directory, LogHistory history, ChangeDecoder decoder, boolean recordsStatements)
             throws IOException {
         this.history = history;
         this.recordsStatements = recordsStatements;
         index = new HistoryIndex(directory.resolve("search"), history, decoder);
         transactions = new TransactionHistory(history, decoder, index, TIMEOUT);
         origins = new OriginJournal(directory.resolve("origins"));
-        outcomes = new CommitOutcomes(localId, history, transactions, leader, queryExecutor);
-        queryExecutor.allowCoreThreadTimeOut(true);
         maintenanceExecutor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -103,10 +82,6 @@ public final class NodeHistory implements AutoCloseable {
         return origins;
     }
 
-    public CommitOutcomes outcomes() {
-        return outcomes;
-    }
-
     /** Returns whether origins include the text of statements. */
     public boolean recordsStatements() {
         return recordsStatements;
@@ -128,7 +103,6 @@ public final class NodeHistory implements AutoCloseable {
     public void close() {
         maintenanceExecutor.shutdown();
         closed.countDown();
-        queryExecutor.shutdown();
         try {
             if (maintenanceExecutor.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 origins.flush();

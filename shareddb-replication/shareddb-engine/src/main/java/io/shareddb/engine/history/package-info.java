@@ -1,5 +1,5 @@
 /**
- * The data that a node keeps alongside its log: the transaction history index, transaction origins and commit outcomes.
+ * The data that a node keeps alongside its log: the transaction history index and transaction origins.
  */
 @ApiStatus.Internal
 @NullMarked

@@ -157,8 +157,7 @@ public interface EngineProvider {
     EngineReplication replicate(EngineProcess engine, EngineReplication.Context context);
 
     /**
-     * Creates the decoder for one node's log. Without a decoder, a node has no transaction history, change stream or
-     * commit tokens.
+     * Creates the decoder for one node's log. Without a decoder, a node has no transaction history or change stream.
      *
      * @param engine the node's engine; empty on a witness
      */

@@ -13,7 +13,7 @@ public enum Feature {
     PARTIAL_RESTORE,
     /** Uploads of SQL dumps from other servers. */
     DUMP_IMPORT,
-    /** The history of transactions and rows, and commit tokens. */
+    /** The history of transactions and rows. */
     HISTORY,
     UNDO,
     CHANGE_STREAM,

@@ -8,9 +8,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.junit.internal.Processes;
 import io.shareddb.server.endtoend.ApiClient.Response;
-import io.shareddb.server.endtoend.InterruptedCommits.ReportedOutcome;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
@@ -31,11 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests commit outcomes, transaction origins and undo on three nodes. */
+/** Tests transaction origins and undo on three nodes. */
 @OnFeatureCluster
 class ClusterHistoryIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final ReportedOutcome ROLLED_BACK = new ReportedOutcome("rolled back", "");
 
     private static TestCluster cluster;
     private final Random random = new Random(Seed.of(1));
@@ -63,76 +60,6 @@ class ClusterHistoryIT {
     }
 
     @Test
-    @Tag(Tags.RANDOM)
-    void outcomeOfAnInterruptedCommitIsCorrectAcrossLeaderChanges() throws Exception {
-        int interruptions = Depth.rounds("shareddb.cuts", 200, 10_000);
-        new InterruptedCommits(cluster).run(interruptions, Math.max(1, interruptions / 1000), number -> {
-            cluster.awaitReady();
-            TestNode leader = cluster.leader();
-            switch (number % 3) {
-                case 0 -> Processes.kill(leader.operatorPid());
-                case 1 -> leader.killEngine();
-                default -> new ApiClient(leader.adminPort()).send("POST", "/v1/cluster/switchover", "{}");
-            }
-        });
-    }
-
-    @Test
-    void transactionThatWasReportedAsRolledBackCannotCommit() throws Exception {
-        for (int node : List.of(cluster.leader().index(), cluster.follower().index())) {
-            try (Connection connection = connectAsClerk(node, "");
-                    Statement statement = connection.createStatement()) {
-                executeAll(statement, "BEGIN", "INSERT INTO payments VALUES (-1)");
-                assertThat(outcome(InterruptedCommits.token(statement))).isEqualTo(ROLLED_BACK);
-                assertThatThrownBy(() -> statement.execute("COMMIT")).hasMessageContaining("rolled back");
-                assertThat(Engines.column(statement, "SELECT id FROM payments WHERE id = -1"))
-                        .isEmpty();
-            }
-        }
-    }
-
-    @Test
-    void tokenIdentifiesOneTransactionThatRequiresAnExplicitCommit() throws Exception {
-        try (Connection connection = connectAsClerk(cluster.follower().index(), "&allowMultiQueries=true");
-                Statement statement = connection.createStatement()) {
-            assertThatThrownBy(() -> InterruptedCommits.token(statement))
-                    .hasMessageContaining("no transaction is open");
-            executeAll(statement, "SET sql_mode = 'ANSI_QUOTES'", "BEGIN", "SAVEPOINT early");
-            String committedToken = InterruptedCommits.token(statement);
-            executeAll(
-                    statement,
-                    "INSERT INTO payments VALUES (-2)",
-                    "ROLLBACK TO early",
-                    "INSERT INTO payments VALUES (-3)");
-            for (String sql : List.of(
-                    "BEGIN",
-                    "SET @@session.autocommit = 1",
-                    "DO 1; COMMIT",
-                    "/*! COMMIT */",
-                    "CALL p()",
-                    "DROP TABLE t")) {
-                assertThatThrownBy(() -> statement.execute(sql), "%s", sql).hasMessageContaining("has a commit token");
-            }
-            assertThatThrownBy(() -> statement.execute("COMMIT nonsense")).hasMessageContaining("syntax");
-            assertThat(InterruptedCommits.token(statement)).isEqualTo(committedToken);
-            executeAll(statement, "COMMIT AND CHAIN", "INSERT INTO payments VALUES (-4)");
-            String rolledBackToken = InterruptedCommits.token(statement);
-            executeAll(statement, "ROLLBACK", "BEGIN", "INSERT INTO payments VALUES (-5)", "COMMIT");
-
-            JsonNode details = awaitTransaction(outcome(committedToken).seq());
-            assertThat(details.at("/changes/0/key").asText()).isEqualTo("-3");
-            assertThat(details.path("statement").isNull()).isTrue();
-            assertThat(outcome(rolledBackToken)).isEqualTo(ROLLED_BACK);
-            assertThat(outcome(committedToken.replaceFirst("[0-9a-f]{32}", "0".repeat(32)))
-                            .outcome())
-                    .isEqualTo("unknown");
-            assertThat(outcome("9" + committedToken).outcome()).isEqualTo("unknown");
-            assertThatThrownBy(() -> statement.execute("SHOW SHAREDDB OUTCOME 'x'"))
-                    .hasMessageContaining("Incorrect arguments");
-        }
-    }
-
-    @Test
     void rowHistoryShowsTheAccountOfEachChangeAcrossAlterTable() throws Exception {
         try (Connection first = cluster.leader().connect("shop");
                 Statement root = first.createStatement();
@@ -156,7 +83,11 @@ class ClusterHistoryIT {
                     .map(item -> item.path("seq").asText())
                     .containsExactly(seq);
             assertThat(listTransactions("account=nobody")).isEmpty();
-            JsonNode origin = awaitTransaction(seq).path("origin");
+            JsonNode details = awaitTransaction(seq);
+            assertThat(details.path("statement").isNull())
+                    .as("the commit marker is hidden")
+                    .isTrue();
+            JsonNode origin = details.path("origin");
             assertThat(origin.path("address").asText()).isEqualTo("127.0.0.1");
             assertThat(origin.path("program").asText()).isEqualTo("till");
             assertThat(origin.path("statements"))
@@ -325,17 +256,21 @@ class ClusterHistoryIT {
 
     /** Commits {@code statements} as one transaction, and returns its sequence number. */
     private String commit(Statement statement, List<String> statements) throws SQLException {
+        long before = currentSeq(statement);
         executeAll(statement, "BEGIN");
         executeAll(statement, statements.toArray(String[]::new));
-        String token = InterruptedCommits.token(statement);
         executeAll(statement, "COMMIT");
-        ReportedOutcome reported = outcome(token);
-        assertThat(reported.outcome()).isEqualTo("committed");
-        return reported.seq();
+        for (long seq = currentSeq(statement); seq > before; seq--) {
+            JsonNode tables = awaitTransaction(Long.toString(seq)).path("tables");
+            if (!tables.isEmpty() && !tables.toString().contains("shareddb.")) { // The nodes commit audit records.
+                return Long.toString(seq);
+            }
+        }
+        throw new AssertionError("the history lacks " + statements);
     }
 
-    private ReportedOutcome outcome(String token) {
-        return InterruptedCommits.awaitOutcome(cluster, token, random);
+    private static long currentSeq(Statement statement) throws SQLException {
+        return Long.parseLong(Engines.column(statement, "SELECT @@shareddb_seq").get(0));
     }
 
     private static Connection connectAsClerk(int node, String options) throws SQLException {

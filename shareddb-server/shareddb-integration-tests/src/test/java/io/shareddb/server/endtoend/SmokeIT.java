@@ -343,22 +343,22 @@ class SmokeIT {
     }
 
     @Test
-    void aCommitIsFoundByItsTokenAndUndone() throws Exception {
+    void aCommitIsFoundInTheHistoryAndUndone() throws Exception {
         List<String> before = createShop("undone");
-        String token;
         try (Connection connection = cluster.follower().connect("undone");
                 Statement statement = connection.createStatement()) {
             statement.execute("BEGIN");
             statement.execute("UPDATE t SET v = 'mistake'");
-            token = InterruptedCommits.token(statement);
             statement.execute("COMMIT");
         }
-        InterruptedCommits.ReportedOutcome result =
-                InterruptedCommits.queryOverSql(cluster, cluster.leader().index(), token);
-        assertThat(result.outcome()).isEqualTo("committed");
+        ApiClient api = new ApiClient(cluster.leader().adminPort());
+        String seq = api.get("/v1/transactions?table=undone.t&kind=update&limit=1")
+                .json()
+                .at("/items/0/seq")
+                .asText();
+        assertThat(seq).isNotEmpty();
 
-        ApiClient.Response undone = new ApiClient(cluster.leader().adminPort())
-                .send("POST", "/v1/transactions/" + result.seq() + "/undo", "{}");
+        ApiClient.Response undone = api.send("POST", "/v1/transactions/" + seq + "/undo", "{}");
 
         assertThat(undone.status()).as(undone.text()).isEqualTo(200);
         assertThat(databaseState("undone")).containsExactlyElementsOf(before);

@@ -5,12 +5,8 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.history.NodeHistory;
-import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.history.outcome.WriteFence;
-import io.shareddb.engine.mysql.history.BinlogDecoder;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
@@ -85,9 +81,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     volatile long accountsSeq;
     volatile boolean peersReachable;
     private Optional<HistoryFixture> log = Optional.empty();
-    private volatile Optional<NodeHistory> nodeHistory = Optional.empty();
     private volatile Optional<StoredPrograms> programs = Optional.empty();
-    private volatile Runnable onRouting = () -> {};
     private volatile boolean gateOpen = true;
     private volatile Duration commitDelay = Duration.ZERO;
     private volatile Supplier<Optional<String>> refusal = Optional::empty;
@@ -173,24 +167,6 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
         log.orElseThrow().appendBatch(1, 1, new Fragment(true, true, "0-1-1", 0, events));
     }
 
-    CommitOutcomes issueTokens(Path directory) throws IOException {
-        useEmptyLog(directory);
-        log.orElseThrow().openEpoch(1, "");
-        nodeHistory = Optional.of(new NodeHistory(
-                new NodeId("n1"),
-                directory,
-                transactions.orElseThrow(),
-                new BinlogDecoder(Optional.empty()),
-                new CommitOutcomes.Leader(() -> view.epoch(), history::readIndex),
-                false));
-        return nodeHistory.orElseThrow().outcomes();
-    }
-
-    @Override
-    public Optional<NodeHistory> nodeHistory() {
-        return nodeHistory;
-    }
-
     void usePrograms(StoredPrograms stored) {
         programs = Optional.of(stored);
     }
@@ -198,17 +174,6 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     @Override
     public Optional<StoredPrograms> programs() {
         return programs;
-    }
-
-    /** Runs {@code action} on the session's thread whenever the leader routes a command. */
-    void onRouting(Runnable action) {
-        onRouting = action;
-    }
-
-    @Override
-    public Optional<RestoreFence> restoreFence() {
-        onRouting.run();
-        return Optional.empty();
     }
 
     private void publish(RoleView next) {
@@ -368,7 +333,6 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
 
     @Override
     public void close() {
-        nodeHistory.ifPresent(NodeHistory::close);
         loseLog();
         tunnels.close();
         clusterPort.close();

@@ -3,9 +3,6 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.engine.history.outcome.CommitOutcome;
-import io.shareddb.engine.history.outcome.CommitOutcomes;
-import io.shareddb.engine.history.outcome.TransactionToken;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.protocol.capability.Capability;
@@ -36,7 +33,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -651,17 +647,6 @@ class LeaderProxyIT {
         }
     }
 
-    @Test
-    void proxyWithoutALogRefusesCommitTokens() throws Exception {
-        try (Connection connection = proxy.connect();
-                Statement statement = connection.createStatement()) {
-            for (String sql : List.of("SELECT @@shareddb_transaction", "SHOW SHAREDDB OUTCOME 'any'")) {
-                assertThatThrownBy(() -> statement.execute(sql))
-                        .hasMessageContaining("commit tokens are not supported");
-            }
-        }
-    }
-
     /** Starts {@code sql}, and returns when the proxy holds its first OK packet. */
     private CompletableFuture<Integer> startHeld(Statement statement, String sql) {
         proxy.cluster.closeGate();
@@ -851,75 +836,6 @@ class LeaderProxyIT {
         } finally {
             engine.execute("DROP PROCEDURE test.long_row");
         }
-    }
-
-    @Test
-    void transactionThatGetsNoTokenCanStillCommit() throws Exception {
-        CommitOutcomes outcomes = proxy.cluster.issueTokens(Files.createTempDirectory(directory, "log"));
-        while (outcomes.track(1, revoked -> {}).isPresent()) {
-            // The loop condition exhausts the tokens.
-        }
-        try (Connection connection = proxy.connect();
-                Statement statement = connection.createStatement()) {
-            assertThatThrownBy(() -> insertWithToken(statement)).hasMessageContaining("too many transactions");
-            statement.execute("COMMIT");
-        }
-        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
-    }
-
-    @Test
-    void tokenThatIsRevokedDirectlyBeforeTheCommitPreventsIt() throws Exception {
-        CommitOutcomes outcomes = proxy.cluster.issueTokens(Files.createTempDirectory(directory, "log"));
-        try (Connection connection = proxy.connect();
-                Statement statement = connection.createStatement()) {
-            TransactionToken token = insertWithToken(statement);
-            AtomicInteger routings = new AtomicInteger();
-            CompletableFuture<CommitOutcome.State> reported = new CompletableFuture<>();
-            proxy.cluster.onRouting(() -> {
-                if (routings.incrementAndGet() == 2) { // The first routing writes the marker.
-                    reported.complete(stateOf(token, outcomes));
-                }
-            });
-
-            assertThatThrownBy(() -> statement.execute("COMMIT")).hasMessageContaining("rolled back");
-
-            assertThat(reported).isCompletedWithValue(CommitOutcome.State.ROLLED_BACK);
-        }
-        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
-    }
-
-    @Test
-    void failedCommitDecidesItsTokenOnlyIfTheErrorExcludesACommit() throws Exception {
-        CommitOutcomes outcomes = proxy.cluster.issueTokens(Files.createTempDirectory(directory, "log"));
-        try (Connection connection = proxy.connect();
-                Statement statement = connection.createStatement()) {
-            TransactionToken token = insertWithToken(statement);
-            assertThatThrownBy(() -> statement.execute("COMMIT nonsense")).hasMessageContaining("syntax");
-            assertThat(stateOf(token, outcomes)).isEqualTo(CommitOutcome.State.ROLLED_BACK);
-        }
-        try (Connection connection = proxy.connect();
-                Statement statement = connection.createStatement();
-                Connection blocker = engine.connectAsOperator();
-                Statement lock = blocker.createStatement()) {
-            TransactionToken token = insertWithToken(statement);
-            lock.execute("FLUSH TABLES WITH READ LOCK");
-            CompletableFuture<Integer> commit = updateAsync(statement, "COMMIT");
-            lock.execute("KILL QUERY " + awaitEngineSession("info = 'COMMIT' AND state LIKE 'Waiting for%lock'"));
-            assertThatThrownBy(() -> commit.get(10, TimeUnit.SECONDS)).hasRootCauseInstanceOf(SQLException.class);
-            assertThat(stateOf(token, outcomes)).isEqualTo(CommitOutcome.State.PENDING);
-        }
-    }
-
-    private static TransactionToken insertWithToken(Statement statement) throws SQLException {
-        statement.execute("BEGIN");
-        statement.execute(INSERT);
-        return TransactionToken.parse(
-                        ProxyEngine.queryValue(statement.getConnection(), "SELECT @@shareddb_transaction"))
-                .orElseThrow();
-    }
-
-    private static CommitOutcome.State stateOf(TransactionToken token, CommitOutcomes outcomes) {
-        return outcomes.resolve(token).toCompletableFuture().join().state();
     }
 
     private static String awaitEngineSession(String condition) throws SQLException {

@@ -23,7 +23,6 @@ import io.shareddb.api.v1.data.DataEndpoints;
 import io.shareddb.api.v1.history.ChangeEndpoints;
 import io.shareddb.api.v1.history.HistoryEndpoints;
 import io.shareddb.api.v1.history.OriginEndpoints;
-import io.shareddb.api.v1.history.OutcomeEndpoints;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -219,8 +218,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                         sqlConnections,
                         node.config().engineProvider().undo(),
                         Clock.systemUTC()),
-                origins,
-                new OutcomeEndpoints(() -> node.nodeHistory().map(NodeHistory::outcomes)));
+                origins);
     }
 
     private static AdminClient newClient(Node node, Closer closer) {

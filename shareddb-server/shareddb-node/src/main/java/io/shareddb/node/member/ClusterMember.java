@@ -47,7 +47,6 @@ import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.changes.ChangeDecoder;
-import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.Clients;
@@ -312,12 +311,7 @@ public final class ClusterMember implements AutoCloseable {
             return Optional.empty();
         }
         return Optional.of(new NodeHistory(
-                localId,
-                layout.history(),
-                history,
-                decoder.get(),
-                new CommitOutcomes.Leader(this::writableEpoch, this::readBarrier),
-                config.access().historyStatements()));
+                layout.history(), history, decoder.get(), config.access().historyStatements()));
     }
 
     private RoleDependencies roleDependencies(

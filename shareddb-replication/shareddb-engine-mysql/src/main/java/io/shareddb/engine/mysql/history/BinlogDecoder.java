@@ -39,9 +39,9 @@ public final class BinlogDecoder implements ChangeDecoder {
     }
 
     @Override
-    public Scan scan(TransactionRecord transaction, Predicate<String> wantsKeys, BiConsumer<String, String> keys) {
-        TransactionScan scan = new TransactionScan(transaction);
-        TransactionOverview overview = scan.read(Long.MAX_VALUE, new TransactionScan.KeyListener() {
+    public TransactionOverview scan(
+            TransactionRecord transaction, Predicate<String> wantsKeys, BiConsumer<String, String> keys) {
+        return new TransactionScan(transaction).read(Long.MAX_VALUE, new TransactionScan.KeyListener() {
             @Override
             public boolean wantsKeys(String table) {
                 return wantsKeys.test(table);
@@ -52,7 +52,6 @@ public final class BinlogDecoder implements ChangeDecoder {
                 keys.accept(table.name(), key);
             }
         });
-        return new Scan(overview, scan.marker());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
-import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
@@ -21,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +33,6 @@ final class TransactionScan {
     private final Map<Long, TableMapEvent> tables = new HashMap<>();
     private final Map<String, TableCounts> counts = new LinkedHashMap<>();
     private final List<LoggedStatement> statements = new ArrayList<>();
-    private Optional<CommitMarker> marker = Optional.empty();
     private boolean skippedEvents;
 
     /** Receives the primary keys of changed rows. */
@@ -108,18 +105,7 @@ final class TransactionScan {
         tables.values().forEach(table -> counts.putIfAbsent(table.name(), new TableCounts(table.name(), 0, 0, 0)));
     }
 
-    /**
-     * Returns the commit marker of the transaction. The result is valid only after the whole transaction has been read.
-     */
-    Optional<CommitMarker> marker() {
-        return marker;
-    }
-
     private void readStatement(LoggedSql statement) {
-        String text = statement.text();
-        if (!text.equals("COMMIT")) {
-            marker = MarkerSavepoint.parse(text); // A marker that is followed by ROLLBACK does not count.
-        }
         if (statements.size() < MAX_STATEMENTS) {
             TransactionDecoder.decodeStatement(statement, statements::add);
         }

@@ -7,14 +7,10 @@ import io.netty.buffer.Unpooled;
 import io.shareddb.engine.history.changes.ChangeStream;
 import io.shareddb.engine.history.changes.ChangeStream.Column;
 import io.shareddb.engine.history.changes.ChangeStream.Table;
-import io.shareddb.engine.history.changes.CommitMarker;
-import io.shareddb.engine.history.outcome.CommitOutcomes;
-import io.shareddb.engine.history.outcome.TrackedTransaction;
 import io.shareddb.engine.history.search.HistoryFilter;
 import io.shareddb.engine.history.search.HistoryIndex;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.engine.history.search.TransactionHistory.HistoryPage;
-import io.shareddb.log.NodeId;
 import io.shareddb.log.history.Fragment;
 import io.shareddb.log.history.HistoryFixture;
 import io.shareddb.protocol.binlog.Checksum;
@@ -31,11 +27,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 class IndexedHistoryTest {
     private static final int TRANSACTIONS = 9_000; // two full blocks and a partial one
     private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(5);
-    private static final CommitMarker MARKER = new CommitMarker("a".repeat(32));
 
     @TempDir
     Path directory;
@@ -70,9 +62,7 @@ class IndexedHistoryTest {
     @Test
     void indexDoesNotChangeResults() throws Exception {
         for (int i = 1; i <= TRANSACTIONS; i++) {
-            commit(
-                    insert(i % 1024 == 0 ? "r" : "t", i % 1000, 1),
-                    query(i == 4097 ? MarkerSavepoint.sql(MARKER) : "SAVEPOINT x"));
+            commit(insert(i % 1024 == 0 ? "r" : "t", i % 1000, 1), query("SAVEPOINT x"));
         }
         HistoryIndex index = index();
         assertSearchResults(index);
@@ -97,9 +87,6 @@ class IndexedHistoryTest {
         assertThat(searchAllPages(history, filter("d.t", ""), 1000)).isEqualTo(newestFirst(i -> i % 1024 != 0));
         assertThat(searchAllPages(history, filter("d.t", "97"), 4)).isEqualTo(newestFirst(i -> i % 1000 == 97));
         assertThat(searchAllPages(history, filter("d.t", "1000"), 4)).isEmpty();
-        assertThat(history.findMarker(MARKER, 1, seq)).isEqualTo(new TransactionHistory.MarkerSearch(true, 4097));
-        assertThat(history.findMarker(MARKER, 4098, seq))
-                .isEqualTo(new TransactionHistory.MarkerSearch(false, seq + 1));
     }
 
     @Test
@@ -118,49 +105,15 @@ class IndexedHistoryTest {
         for (int i = 0; i < 30; i++) {
             events.writeBytes(insert("t", i * 10_000, 10_000));
         }
-        commit(events, insert("h", 0, 1_000_000), insert("r", 5, 1), query(MarkerSavepoint.sql(MARKER)));
+        commit(events, insert("h", 0, 1_000_000), insert("r", 5, 1));
         HistoryIndex index = index();
         TransactionHistory history = new TransactionHistory(fixture.history, decoder, index, SEARCH_TIMEOUT);
         for (int blocks : List.of(1, 0)) {
             assertThat(searchAllPages(history, filter("d.t", "299999"), 1)).containsExactly(1L);
             assertThat(searchAllPages(history, filter("d.h", ""), 1)).containsExactly(1L);
             assertThat(searchAllPages(history, filter("d.r", "5"), 1)).containsExactly(1L);
-            assertThat(history.findMarker(MARKER, 1, 1).found()).isTrue();
             assertThat(update(index)).isEqualTo(blocks);
         }
-    }
-
-    @Test
-    void unacknowledgedCommitIsPendingUntilTheNextEpoch() {
-        CommitOutcomes outcomes = new CommitOutcomes(
-                new NodeId("n1"),
-                fixture.history,
-                new TransactionHistory(fixture.history, decoder, null, SEARCH_TIMEOUT),
-                new CommitOutcomes.Leader(() -> 1, () -> CompletableFuture.completedFuture(seq)),
-                Runnable::run);
-        Function<TrackedTransaction, String> stateOf = transaction -> outcomes.resolve(transaction.token())
-                .toCompletableFuture()
-                .join()
-                .state()
-                .label();
-        List<TrackedTransaction> transactions = Stream.generate(
-                        () -> outcomes.track(1, revoked -> {}).orElseThrow())
-                .limit(3)
-                .toList();
-        assertThat(transactions).allMatch(TrackedTransaction::beginCommit);
-        transactions.forEach(TrackedTransaction::release);
-        assertThat(transactions).map(stateOf).containsOnly("pending");
-
-        commit(
-                insert("t", 1, 1),
-                query(MarkerSavepoint.sql(transactions.get(0).token().marker())));
-        commit(
-                insert("t", 2, 1),
-                query(MarkerSavepoint.sql(transactions.get(1).token().marker())),
-                query("ROLLBACK"));
-        assertThat(transactions).map(stateOf).containsExactly("committed", "pending", "pending");
-        fixture.openEpoch(1, 2, "0-1-2");
-        assertThat(transactions).map(stateOf).containsExactly("committed", "rolled back", "rolled back");
     }
 
     @Test

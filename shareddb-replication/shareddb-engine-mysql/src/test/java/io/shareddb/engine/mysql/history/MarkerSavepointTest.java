@@ -16,6 +16,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MarkerSavepointTest {
     private static final CommitMarker MARKER = new CommitMarker("a".repeat(32));
@@ -36,5 +37,12 @@ class MarkerSavepointTest {
             assertThat(MarkerSavepoint.examine(requireNonNull(cursor.next(Duration.ZERO)), MARKER))
                     .isEqualTo(expected);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "`", "\""})
+    void markerIsRecognizedWithTheQuotesOfEachSqlMode(String quote) {
+        assertThat(MarkerSavepoint.parse("SAVEPOINT " + quote + "shareddb_" + MARKER.id() + quote))
+                .contains(MARKER);
     }
 }

@@ -2,7 +2,6 @@ package io.shareddb.engine.history.changes;
 
 import io.shareddb.log.history.TransactionRecord;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -13,8 +12,6 @@ import java.util.function.Predicate;
  * <p>Tables are named {@code database.table}. A key is the text of the primary key's values, joined with commas.
  */
 public interface ChangeDecoder {
-    /** The result of a complete pass over a transaction. */
-    record Scan(TransactionOverview overview, Optional<CommitMarker> marker) {}
 
     /** Signals that a transaction has a format that this version does not support. */
     final class UnknownFormatException extends RuntimeException {
@@ -38,7 +35,8 @@ public interface ChangeDecoder {
      * @param wantsKeys receives the table of each batch of rows, and returns whether to decode their keys
      * @param keys receives the table and each key that a row had before or after a change
      */
-    Scan scan(TransactionRecord transaction, Predicate<String> wantsKeys, BiConsumer<String, String> keys);
+    TransactionOverview scan(
+            TransactionRecord transaction, Predicate<String> wantsKeys, BiConsumer<String, String> keys);
 
     /**
      * Returns the possible representations of a key that a user has entered, in the form that {@link #scan} reports.

@@ -1,6 +1,4 @@
-/**
- * Lets a client that lost its connection find out whether its transaction committed. Start at {@link CommitOutcomes}.
- */
+/** The evidence by which a node decides whether an unanswered commit reached the log. Start at {@link CommitTrace}. */
 @ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.history.outcome;

@@ -171,12 +171,10 @@ public final class HistoryIndex {
                 }
                 return indexed;
             };
-            ChangeDecoder.Scan scan =
+            TransactionOverview overview =
                     decoder.scan(transaction, wantsKeys, (table, key) -> addPosting(IndexTerms.key(table, key)));
-            TransactionOverview overview = scan.overview();
             unindexedTables.forEach(table -> addPosting(IndexTerms.anyKey(table)));
             IndexTerms.of(overview).forEach(this::addPosting);
-            scan.marker().ifPresent(marker -> addPosting(IndexTerms.marker(marker)));
             if (overview.bytes() >= LARGE_TRANSACTION_BYTES
                     && overview.statements().isEmpty()) {
                 overviews.add(overview);

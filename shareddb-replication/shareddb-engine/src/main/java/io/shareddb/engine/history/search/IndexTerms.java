@@ -1,7 +1,6 @@
 package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.ChangeDecoder;
-import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import java.util.ArrayList;
@@ -32,11 +31,7 @@ final class IndexTerms {
         return hash("any key", table);
     }
 
-    static long marker(CommitMarker marker) {
-        return hash("marker", marker.id());
-    }
-
-    /** Returns the terms of {@code transaction}, except those for its keys and its commit marker. */
+    /** Returns the terms of {@code transaction}, except those for its keys. */
     static Set<Long> of(TransactionOverview transaction) {
         Set<Long> terms = new HashSet<>();
         boolean visibleByDefault = !HistoryFilter.isInternal(transaction);

@@ -1,7 +1,6 @@
 package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.ChangeDecoder;
-import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.log.history.LogHistory;
@@ -162,40 +161,6 @@ public final class TransactionHistory {
     }
 
     /**
-     * The result of a search for a commit marker.
-     *
-     * @param seq the transaction that contains the marker if it was found, otherwise the first transaction that was not
-     *     examined
-     */
-    public record MarkerSearch(boolean found, long seq) {}
-
-    /**
-     * Searches for the transaction that was committed with {@code marker}, until the timeout expires.
-     *
-     * @param from the first sequence number to examine
-     * @param to the last sequence number to examine, which must be committed
-     * @throws IllegalStateException if the log no longer contains one of these transactions
-     */
-    public MarkerSearch findMarker(CommitMarker marker, long from, long to) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        Candidates candidates = new Candidates(index, List.of(IndexTerms.marker(marker)));
-        long seq = from;
-        try (HistoryReader reader = new HistoryReader(history, index)) {
-            while (seq <= to && (seq == from || !isExpired(deadline))) {
-                long next = candidates.atOrAfter(seq);
-                if (next == seq) {
-                    ChangeDecoder.Scan scan = decoder.scan(reader.transaction(seq), table -> false, (table, key) -> {});
-                    if (scan.marker().equals(Optional.of(marker))) {
-                        return new MarkerSearch(true, seq);
-                    }
-                }
-                seq = Math.max(next, seq + 1);
-            }
-        }
-        return new MarkerSearch(false, Math.min(seq, to + 1));
-    }
-
-    /**
      * Returns the sequence number of the first transaction that was committed at or after {@code timestampMillis}
      * (since 1970), or {@link #lastSeq} plus one if there is none.
      */
@@ -287,16 +252,6 @@ public final class TransactionHistory {
         long atOrBefore(long seq) {
             IndexBlock block = load(seq);
             return block == null ? seq : block.firstSeq() + hits.previousSetBit((int) (seq - block.firstSeq()));
-        }
-
-        /** Returns {@code seq} if it is a candidate, otherwise the next newer sequence number to check. */
-        long atOrAfter(long seq) {
-            IndexBlock block = load(seq);
-            if (block == null) {
-                return seq;
-            }
-            int offset = hits.nextSetBit((int) (seq - block.firstSeq()));
-            return offset < 0 ? block.lastSeq() + 1 : block.firstSeq() + offset;
         }
 
         private @Nullable IndexBlock load(long seq) {

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * A {@link ClusterAccess} and {@link CommitGate} for a proxy in front of one engine, without replication. The engine is
  * always the leader, and a commit is final as soon as the engine reports it. Immutable.
  *
- * <p>There is no Raft log, so the sequence number stays 0, and commit tokens and binlog readers are not supported.
+ * <p>There is no Raft log, so the sequence number stays 0, and binlog readers are not supported.
  */
 public final class SingleEngine implements ClusterAccess, CommitGate {
     private static final long EPOCH = 1;

@@ -14,7 +14,6 @@ import io.shareddb.proxy.core.ReadHint;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.replay.TransactionReplay;
-import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StateUsage;
@@ -57,7 +56,6 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     private boolean hazardsChecked;
     private boolean rewritten;
     private List<String> cleanup = List.of();
-    private @Nullable ProxyStatement leaderProxyStatement;
     private @Nullable TracedCommit trace;
 
     /**
@@ -277,16 +275,6 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
 
     void markHazardsChecked() {
         hazardsChecked = true;
-    }
-
-    /** Returns the statement if the leader's proxy answers it instead of the engine, or null otherwise. */
-    public @Nullable ProxyStatement leaderProxyStatement() {
-        return leaderProxyStatement;
-    }
-
-    public ClientCommand leaderProxyStatement(ProxyStatement proxyStatement) {
-        leaderProxyStatement = proxyStatement;
-        return this;
     }
 
     /** Returns the trace that a peer has chosen for this commit, or null. */

@@ -44,7 +44,6 @@ public final class CommandExecutor implements Backend.Owner {
     private final ClientConnection client;
     private final StatementRecorder recorder;
     private final CurrentExecution active;
-    private final TransactionTokens tokens;
     private final CommitAttribution attribution;
     private final Continuity continuity;
     private final ConnectionLossHandler lossHandler;
@@ -76,18 +75,17 @@ public final class CommandExecutor implements Backend.Owner {
         this.client = session.client();
         this.recorder = new StatementRecorder(session, shared.statistics());
         this.active = new CurrentExecution(session, recorder);
-        this.tokens = new TransactionTokens(session, active, this);
         this.attribution = new CommitAttribution(session);
         this.continuity = new Continuity(session, shared.outcomes(), this);
-        this.lossHandler = new ConnectionLossHandler(
-                session, shared.poisonQueries(), active, tokens, recorder, continuity, this::retry);
+        this.lossHandler =
+                new ConnectionLossHandler(session, shared.poisonQueries(), active, recorder, continuity, this::retry);
         ResponseEvents events = new ResponseEvents();
         this.steps = new ExecutionSteps(
                 session,
                 active,
                 lossHandler,
                 continuity,
-                new EnginePath(session, active, events, tokens, attribution, shared.gate(), shared.queries()),
+                new EnginePath(session, active, events, attribution, shared.gate(), shared.queries()),
                 new ForwardingPath(session, active, events, shared.poisonQueries()),
                 listener -> new BackendFactory(
                         session, shared.pool(), shared.idleReaper(), shared.connector(), this, listener),
@@ -107,14 +105,6 @@ public final class CommandExecutor implements Backend.Owner {
     /** Returns whether a command is in progress, or the last one still blocks the next. */
     public boolean isBusy() {
         return active.current() != null || client.isBusy();
-    }
-
-    /**
-     * Returns whether a {@code COMMIT} with a token awaits its response, which is needed even if the client has
-     * disconnected.
-     */
-    public boolean isCommitting() {
-        return tokens.isCommitting();
     }
 
     /** Ends the current command, whose response is complete, and frees its memory. */
@@ -277,7 +267,6 @@ public final class CommandExecutor implements Backend.Owner {
     }
 
     private void releaseOrCloseBackends(boolean reusable) {
-        tokens.release();
         continuity.reset();
         if (reusable) {
             session.backends().releaseAllTo(shared.pool(), session.state().variables());
@@ -425,7 +414,6 @@ public final class CommandExecutor implements Backend.Owner {
 
         @Override
         public void failed(ErrPacket error) {
-            tokens.onError(error);
             client.onError(error);
         }
 
@@ -448,7 +436,6 @@ public final class CommandExecutor implements Backend.Owner {
             } else {
                 Diagnostics.onCompleted(session, response);
             }
-            tokens.onCompleted(response);
             continuity.onCompleted(response);
             if (active.isPartlySent()) {
                 // The engine rejected a partly sent long command, so the stream is out of sync.

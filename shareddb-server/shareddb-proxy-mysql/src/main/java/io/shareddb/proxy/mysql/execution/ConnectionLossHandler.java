@@ -34,7 +34,6 @@ final class ConnectionLossHandler {
     private final Session session;
     private final PoisonQueryGuard poisonQueries;
     private final CurrentExecution active;
-    private final TransactionTokens tokens;
     private final StatementRecorder recorder;
 
     private final Continuity continuity;
@@ -47,7 +46,6 @@ final class ConnectionLossHandler {
             Session session,
             PoisonQueryGuard poisonQueries,
             CurrentExecution active,
-            TransactionTokens tokens,
             StatementRecorder recorder,
             Continuity continuity,
             Consumer<Execution> retry) {
@@ -56,7 +54,6 @@ final class ConnectionLossHandler {
         this.session = session;
         this.poisonQueries = poisonQueries;
         this.active = active;
-        this.tokens = tokens;
         this.recorder = recorder;
         this.metrics = session.metrics();
         this.backends = session.backends();
@@ -257,7 +254,6 @@ final class ConnectionLossHandler {
             engineLost |= session.isPeer();
             continuity.onWriterLost();
             session.state().onWriterLost(backend);
-            tokens.release();
         }
         session.state().deferred().onLost(backend);
         backends.remove(backend);

@@ -28,13 +28,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The path to this node's engine. A follower checks the programs that a read uses. The leader refuses hazards,
- * rewrites DDL, predicts the effects of stored programs and handles commit tokens, also for the clients of other nodes.
- * Event loop only.
+ * rewrites DDL and predicts the effects of stored programs, also for the clients of other nodes. Event loop only.
  */
 final class EnginePath extends BackendPath {
     private static final long POLL_MILLIS = 20;
 
-    private final TransactionTokens tokens;
     private final CommitAttribution attribution;
     private final CommitGate gate;
     private final OneShotQueries queries;
@@ -43,12 +41,10 @@ final class EnginePath extends BackendPath {
             Session session,
             CurrentExecution active,
             ResponseListener.Events events,
-            TransactionTokens tokens,
             CommitAttribution attribution,
             CommitGate gate,
             OneShotQueries queries) {
         super(session, active, events);
-        this.tokens = tokens;
         this.attribution = attribution;
         this.gate = gate;
         this.queries = queries;
@@ -67,8 +63,7 @@ final class EnginePath extends BackendPath {
                 || requirePrograms(execution, request, step)
                 || loadStoredPrograms(request, step)
                 || proveValues(execution, request, backend, step)
-                || writeMarker(execution, request, backend, step)
-                || tokens.prepare(request, backend, step);
+                || writeMarker(execution, request, backend, step);
     }
 
     /**
@@ -222,9 +217,6 @@ final class EnginePath extends BackendPath {
             TracedCommit trace = request.trace();
             if (trace != null && !currentGeneration().equals(Optional.of(trace.generation()))) {
                 active.fail(ProxyErrors.untraceable());
-                return false;
-            }
-            if (tokens.intercept(request, backend)) {
                 return false;
             }
             attribution.beforeSend();

@@ -118,7 +118,6 @@ final class TransactionJournal {
                 && (request.command() == CommandCode.QUERY || request.isExecute())
                 && !request.large()
                 && !statement.mayPin()
-                && request.leaderProxyStatement() == null
                 && request.requiredBackend() == null
                 && (prepared == null || isRepeatable(prepared))
                 && !readsLostState(request);

@@ -21,7 +21,6 @@ import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.execution.ClientCommand;
 import io.shareddb.proxy.mysql.execution.LongStatementCheck;
 import io.shareddb.proxy.mysql.execution.StatementRecorder;
-import io.shareddb.proxy.mysql.execution.TransactionTokens;
 import io.shareddb.proxy.mysql.local.BinlogStatements;
 import io.shareddb.proxy.mysql.local.KillHandler;
 import io.shareddb.proxy.mysql.local.ProxyStatements;
@@ -330,13 +329,8 @@ final class CommandParser {
 
     /** Returns the plan for a statement about the proxy itself. A returned plan takes ownership of {@code packet}. */
     private Optional<Plan> planProxyStatement(String sql, String text, ByteBuf packet) {
-        Optional<ProxyStatement> local = ProxyStatement.parse(sql);
-        if (local.isPresent() && TransactionTokens.handles(local.get())) {
-            return Optional.of(
-                    new Plan.Forward(new ClientCommand(CommandCode.QUERY, READ_ON_LEADER, ResponseType.RESULTS, packet)
-                            .leaderProxyStatement(local.get())));
-        }
-        Optional<Plan> result = local.flatMap(statement -> proxyStatements.execute(statement, text))
+        Optional<Plan> result = ProxyStatement.parse(sql)
+                .flatMap(statement -> proxyStatements.execute(statement, text))
                 .map(Plan::replyWith);
         if (result.isPresent()) {
             packet.release();

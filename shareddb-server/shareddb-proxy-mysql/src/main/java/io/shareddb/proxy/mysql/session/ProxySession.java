@@ -158,13 +158,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes the session after its channel has closed. A pending commit with a token completes first. */
-    public void channelClosed() {
-        if (executor.isCommitting()) {
-            client.closeAfterCommand();
-        } else {
-            client.markClosed();
-        }
+    /** Closes the session after its channel has closed. */
+public void channelClosed() {
+client.markClosed();
     }
 
     /** Dispatches the client's packets. */

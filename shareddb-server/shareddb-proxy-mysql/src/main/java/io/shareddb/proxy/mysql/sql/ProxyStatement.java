@@ -73,9 +73,6 @@ public sealed interface ProxyStatement {
     /** A {@code SET} of a proxy variable that also needs the engine, for an expression or for another variable. */
     record MixedAssign() implements ProxyStatement {}
 
-    /** {@code SHOW SHAREDDB OUTCOME 'token'}. */
-    record ShowOutcome(String token) implements ProxyStatement {}
-
     /** The prefix of all proxy variables. */
     String PREFIX = "shareddb";
 
@@ -128,11 +125,6 @@ public sealed interface ProxyStatement {
                 && tokens.get(2).isWord("VARIABLES")) {
             String seq = tokens.get(3).text();
             return seq.matches("\\d{1,18}") ? Optional.of(new AdoptVariables(Long.parseLong(seq))) : Optional.empty();
-        }
-        if (tokens.size() == 4
-                && tokens.get(1).isWord("SHAREDDB")
-                && tokens.get(2).isWord("OUTCOME")) {
-            return Optional.of(new ShowOutcome(tokens.get(3).text()));
         }
         if (tokens.size() != 3 || !tokens.get(1).isWord("SHAREDDB")) {
             return Optional.empty();

@@ -274,29 +274,6 @@ public final class ProxyErrors {
                         + " have been committing; check whether it committed before you retry");
     }
 
-    public static ErrPacket noToken(String reason) {
-        return new ErrPacket(1105, "25000", "@@shareddb_transaction has no value: " + reason);
-    }
-
-    /** Returns the error for a statement that may implicitly commit a transaction that has a commit token. */
-    public static ErrPacket implicitCommitWithToken() {
-        return refused(new StatementPolicy.Refusal(
-                "a statement that may commit",
-                "this transaction has a commit token, so only COMMIT or ROLLBACK may end it; read"
-                        + " @@shareddb_transaction directly before COMMIT"));
-    }
-
-    public static ErrPacket tokensUnsupported() {
-        return new ErrPacket(1235, "42000", "commit tokens are not supported: this proxy has no replicated log");
-    }
-
-    public static ErrPacket malformedToken() {
-        return new ErrPacket(
-                1210,
-                "HY000",
-                "Incorrect arguments to SHOW SHAREDDB OUTCOME (expected: a value of @@shareddb_transaction)");
-    }
-
     public static ErrPacket wrongValue(String variable, String value, String expected) {
         return new ErrPacket(
                 1231,
