@@ -20,17 +20,14 @@ ROUND_TRIP_SECONDS = 0.08
 WARM_UP_RUNS, RUNS = 3, 9
 LOGIN = object()  # As the first step, it gives an operation a new connection.
 INSERT, QUERY = "INSERT INTO trips.items (amount) VALUES (7)", "SELECT amount FROM trips.items WHERE id = 1"
-OPTION = object()  # As the first step, it selects the session that has its family's option.
 WRITING = ["BEGIN", INSERT, "COMMIT"]
 READING = ["START TRANSACTION READ ONLY", QUERY, QUERY, QUERY, "COMMIT"]
 OPERATIONS = {
     "Insert": [INSERT],
     "Login, `SET NAMES`, insert": [LOGIN, "SET NAMES 'utf8'", INSERT],
     "`BEGIN`, insert, `COMMIT`": WRITING,
-    "`BEGIN`, insert, `COMMIT`, with the option": [OPTION, *WRITING],
     "Query": [QUERY],
     "A read-only transaction with three queries": READING,
-    "The same transaction, with the option": [OPTION, *READING],
     "Insert, query": [INSERT, QUERY]}
 
 
@@ -70,8 +67,7 @@ def mysql_session(port):
         yield connection.cursor()
 
 
-FAMILIES = {"mysql": ("MariaDB", mysql_session, "SET shareddb_local_transactions = ON"),
-            "postgresql": ("PostgreSQL", postgresql_systems.session, "SET shareddb.early_begin = on")}
+FAMILIES = {"mysql": ("MariaDB", mysql_session), "postgresql": ("PostgreSQL", postgresql_systems.session)}
 
 
 def start_cluster(testbed, network, family):
@@ -85,38 +81,35 @@ def start_cluster(testbed, network, family):
     return cluster
 
 
-def count_trips(log_in, cursor, with_option, steps):
+def count_trips(log_in, cursor, steps):
     with contextlib.ExitStack() as sessions:
         start = time.monotonic()
         for step in steps:
             if step is LOGIN:
                 cursor = sessions.enter_context(log_in())
-            elif step is OPTION:
-                cursor = with_option
             else:
                 cursor.execute(step)
         return (time.monotonic() - start) / ROUND_TRIP_SECONDS
 
 
-def measure_node(log_in, option):
+def measure_node(log_in):
     """Yields a cell of the table for each operation."""
-    with log_in() as cursor, log_in() as with_option:
-        with_option.execute(option)
+    with log_in() as cursor:
         for steps in OPERATIONS.values():
-            trips = [count_trips(log_in, cursor, with_option, steps) for _ in range(WARM_UP_RUNS + RUNS)]
+            trips = [count_trips(log_in, cursor, steps) for _ in range(WARM_UP_RUNS + RUNS)]
             yield report.summary(trips[WARM_UP_RUNS:], "{:.1f}".format)
 
 
 def measure_family(testbed, network, family):
     """Returns the columns of the table by their titles."""
-    product, session, option = FAMILIES[family]
+    product, session = FAMILIES[family]
     say(f"measuring {product}")
     cluster = start_cluster(testbed, network, family)
     nodes = {"leader": cluster.leader(), "follower": cluster.follower()}
     with session(cluster.port) as cursor:
         cursor.execute("CREATE SCHEMA trips")
         cursor.execute("CREATE TABLE trips.items (id SERIAL PRIMARY KEY, amount INT)")
-    columns = {f"{product} {role}": list(measure_node(functools.partial(session, node.port), option))
+    columns = {f"{product} {role}": list(measure_node(functools.partial(session, node.port)))
                for role, node in nodes.items()}
     if cluster.leader() is not nodes["leader"]:
         raise RuntimeError("the leader changed during a measurement")
