@@ -53,7 +53,10 @@ class ClientProgramsIT {
         engine.createSequenceTables(2_000, 3_000);
         leader = TestProxy.startLeader(engine, TestProxy.config(), Accounts.single(ACCOUNT));
         follower = TestProxy.startFollower(
-                leader, engine, TestProxy.config().with(Consistency.EVENTUAL), Accounts.single(ACCOUNT));
+                leader,
+                engine,
+                TestProxy.config().toBuilder().consistency(Consistency.EVENTUAL).build(),
+                Accounts.single(ACCOUNT));
     }
 
     @AfterAll

@@ -42,7 +42,11 @@ class CompressionIT {
                 new CertificateFiles(directory.resolve("own.crt"), directory.resolve("own.key")),
                 "node",
                 List.of("127.0.0.1"));
-        nodes = TwoNodes.start(directory, TestProxy.config().with(new ClientTls(certificate.context(), false)));
+        nodes = TwoNodes.start(
+                directory,
+                TestProxy.config().toBuilder()
+                        .tls(new ClientTls(certificate.context(), false))
+                        .build());
         nodes.executeOnBothEngines("CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
         for (ProxyEngine engine : List.of(nodes.leaderEngine, nodes.followerEngine)) {
             engine.createSequenceTables(30_000, 200_000);

@@ -64,7 +64,11 @@ class DiagnosticsIT {
         try (ProxyEngine engine = ProxyEngine.started(directory);
                 TestProxy leader = TestProxy.startLeader(engine, TestProxy.config());
                 TestProxy follower = TestProxy.startFollower(
-                        leader, engine, TestProxy.config().with(Consistency.EVENTUAL));
+                        leader,
+                        engine,
+                        TestProxy.config().toBuilder()
+                                .consistency(Consistency.EVENTUAL)
+                                .build());
                 Clients onEngine = Clients.connect(engine.port());
                 Clients onLeader = Clients.connect(leader.port());
                 Clients onFollower = Clients.connect(follower.port())) {

@@ -38,7 +38,9 @@ class DifferentialIT {
         long seed = Seed.of(20261128);
         try (ProxyEngine engine = ProxyEngine.started(directory);
                 TestProxy leader = new TestProxy();
-                TestProxy follower = new TestProxy(TestProxy.config().with(Consistency.EVENTUAL));
+                TestProxy follower = new TestProxy(TestProxy.config().toBuilder()
+                        .consistency(Consistency.EVENTUAL)
+                        .build());
                 ResponseComparison comparison = new ResponseComparison(
                         List.of(),
                         List.of(

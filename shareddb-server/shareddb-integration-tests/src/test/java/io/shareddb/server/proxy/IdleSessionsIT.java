@@ -354,15 +354,16 @@ class IdleSessionsIT {
     @Test
     void interactiveClientsHaveASeparateTimeout() throws Exception {
         ProxyConfig.Timeouts timeouts = TestProxy.config().timeouts();
-        ProxyConfig config = TestProxy.config()
-                .with(new ProxyConfig.Timeouts(
+        ProxyConfig config = TestProxy.config().toBuilder()
+                .timeouts(new ProxyConfig.Timeouts(
                         timeouts.handshake(),
                         timeouts.idle(),
                         SHORT_TIMEOUT,
                         timeouts.slowReader(),
                         timeouts.engineIdle(),
                         timeouts.leaderWait(),
-                        timeouts.ownWriteWait()));
+                        timeouts.ownWriteWait()))
+                .build();
         try (TestProxy proxy = new TestProxy(config)) {
             proxy.cluster.engine(engine.localEngine());
             proxy.cluster.becomeLeader(1);

@@ -82,7 +82,10 @@ class LostStateIT {
     void start() throws Exception {
         engine.execute("TRUNCATE test.orders", "INSERT INTO test.orders VALUES (40, 'a', 0)");
         leader = TestProxy.startLeader(engine);
-        follower = TestProxy.startFollower(leader, engine, TestProxy.config().with(Consistency.EVENTUAL));
+        follower = TestProxy.startFollower(
+                leader,
+                engine,
+                TestProxy.config().toBuilder().consistency(Consistency.EVENTUAL).build());
         leader.cluster.usePrograms(
                 new StoredPrograms(() -> Optional.of(engine.administration()), (session, seq) -> true));
     }

@@ -46,7 +46,11 @@ class TlsIT {
     static void start() throws Exception {
         certificate = createSelfSigned("own");
         otherCertificate = createSelfSigned("other");
-        nodes = TwoNodes.start(directory, TestProxy.config().with(new ClientTls(certificate.context(), false)));
+        nodes = TwoNodes.start(
+                directory,
+                TestProxy.config().toBuilder()
+                        .tls(new ClientTls(certificate.context(), false))
+                        .build());
         nodes.executeOnBothEngines("CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
         for (ProxyEngine engine : List.of(nodes.leaderEngine, nodes.followerEngine)) {
             engine.createSequenceTables(300_000);
@@ -147,8 +151,9 @@ class TlsIT {
         try (Connection connection = nodes.leader.connect()) {
             assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
         }
-        try (TestProxy tlsRequired =
-                new TestProxy(TestProxy.config().with(new ClientTls(certificate.context(), true)))) {
+        try (TestProxy tlsRequired = new TestProxy(TestProxy.config().toBuilder()
+                .tls(new ClientTls(certificate.context(), true))
+                .build())) {
             tlsRequired.cluster.engine(nodes.leaderEngine.localEngine());
             tlsRequired.cluster.becomeLeader(1);
             assertThatThrownBy(tlsRequired::connect)

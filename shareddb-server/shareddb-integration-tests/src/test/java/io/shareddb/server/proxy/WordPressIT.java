@@ -58,7 +58,9 @@ class WordPressIT {
         Programs.require("php", "-r", "exit(class_exists('mysqli') ? 0 : 1);");
         try (ProxyEngine engine = ProxyEngine.started(directory.resolve("engine"));
                 TestProxy leader = new TestProxy();
-                TestProxy follower = new TestProxy(TestProxy.config().with(Consistency.EVENTUAL))) {
+                TestProxy follower = new TestProxy(TestProxy.config().toBuilder()
+                        .consistency(Consistency.EVENTUAL)
+                        .build())) {
             leader.cluster.engine(engine.localEngine());
             leader.cluster.becomeLeader(1);
             follower.cluster.engine(engine.localEngine());

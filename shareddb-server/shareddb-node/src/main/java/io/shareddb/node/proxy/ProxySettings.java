@@ -17,12 +17,13 @@ public final class ProxySettings {
         ProxyConfig defaults =
                 ProxyConfig.of(config.ports().bindAddress(), config.ports().client(), clients);
         List<String> balancers = config.access().balancers();
-        return defaults.with(new ProxyConfig.Limits(
+        return defaults.toBuilder()
+                .limits(new ProxyConfig.Limits(
                         limits.maxConnections(),
                         limits.maxConnectionsPerAddress(),
                         limits.maxUnauthenticated(),
                         (long) limits.maxPacketMegabytes() << 20))
-                .with(new ProxyConfig.Timeouts(
+                .timeouts(new ProxyConfig.Timeouts(
                         limits.handshakeTimeout(),
                         limits.idleTimeout(),
                         limits.interactiveTimeout(),
@@ -30,12 +31,13 @@ public final class ProxySettings {
                         limits.engineIdleTimeout(),
                         config.access().leaderWait(),
                         defaults.timeouts().ownWriteWait()))
-                .with(config.access().consistency())
-                .withTransactionReplay(config.access().transactionReplay())
-                .withUnsafeRowChanges(config.access().unsafeRowChanges())
-                .with(new ProxyConfig.Ingress(
+                .consistency(config.access().consistency())
+                .transactionReplay(config.access().transactionReplay())
+                .unsafeRowChanges(config.access().unsafeRowChanges())
+                .ingress(new ProxyConfig.Ingress(
                         balancers.isEmpty() ? address -> false : AddressAllowList.of(balancers),
                         config.ports().advertisedClient()))
-                .with(tls);
+                .tls(tls)
+                .build();
     }
 }

@@ -72,8 +72,10 @@ final class MongoProxy implements ClientEndpoint {
 
     @Override
     public void reconfigure(ProxyConfig other) {
-        node.currentConfig()
-                .updateAndGet(previous -> previous.with(other.limits()).with(other.timeouts()));
+        node.currentConfig().updateAndGet(previous -> previous.toBuilder()
+                .limits(other.limits())
+                .timeouts(other.timeouts())
+                .build());
     }
 
     @Override

@@ -118,13 +118,16 @@ public final class MySqlProxy implements AutoCloseable {
                 throw new IllegalStateException("the proxy needs server(host, port) and account(user, password)");
             }
             SingleEngine engine = SingleEngine.probe(serverHost, serverPort, account, listener);
-            ProxyConfig config = ProxyConfig.of(host, port, clients).with(tls);
+            ProxyConfig config =
+                    ProxyConfig.of(host, port, clients).toBuilder().tls(tls).build();
             if (listener.isPresent()) {
                 ProxyConfig.Limits limits = config.limits();
                 long maxBytes =
                         Math.min(limits.maxPayloadBytes(), Runtime.getRuntime().maxMemory() / 16);
-                config = config.with(new ProxyConfig.Limits(
-                        limits.maxConnections(), limits.maxPerAddress(), limits.maxUnauthenticated(), maxBytes));
+                config = config.toBuilder()
+                        .limits(new ProxyConfig.Limits(
+                                limits.maxConnections(), limits.maxPerAddress(), limits.maxUnauthenticated(), maxBytes))
+                        .build();
             }
             return new MySqlProxy(MySqlEndpoint.start(config, engine, engine, Accounts.single(account)));
         }

@@ -141,7 +141,9 @@ class HandshakeTest {
 
     @Test
     void declinedEncryptionDoesNotCountAsTls() throws SSLException {
-        config = config.with(new ClientTls(SslContextBuilder.forClient().build(), true));
+        config = config.toBuilder()
+                .tls(new ClientTls(SslContextBuilder.forClient().build(), true))
+                .build();
         send(StartupPacket.EncryptionRequest.GSS);
 
         assertThat(link.output().toString(UTF_8)).isEqualTo("N");
@@ -157,7 +159,9 @@ class HandshakeTest {
 
     @Test
     void plainTextBehindTheRequestForTlsIsRefused() throws SSLException {
-        config = config.with(new ClientTls(SslContextBuilder.forClient().build(), true));
+        config = config.toBuilder()
+                .tls(new ClientTls(SslContextBuilder.forClient().build(), true))
+                .build();
         channel.writeInbound(StartupPacket.EncryptionRequest.TLS.write(Unpooled.buffer()));
 
         assertThatThrownBy(() -> logIn("app", Map.of())).hasMessageContaining("unencrypted data");
@@ -244,7 +248,9 @@ class HandshakeTest {
             }
         };
         Duration hour = Duration.ofHours(1);
-        config = config.with(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, Duration.ZERO, hour));
+        config = config.toBuilder()
+                .timeouts(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, Duration.ZERO, hour))
+                .build();
         Map<String, String> parameters = new HashMap<>(node.api().attributes("192.0.2.2", readOnly));
         parameters.put("shareddb.consistency", consistency);
         logIn("app", parameters);

@@ -3,8 +3,8 @@ package io.shareddb.proxy.config;
 import java.time.Duration;
 
 /**
- * The address, limits and timeouts of the proxy. Create an instance with {@link #of} and adjust it with the
- * {@code with} methods.
+ * The address, limits and timeouts of the proxy. Create an instance with {@link #of} and adjust it with
+ * {@link #toBuilder}.
  *
  * @param host the address to listen on
  * @param port the TCP port; 0 selects a free port
@@ -96,108 +96,87 @@ public record ProxyConfig(
      */
     public record Ingress(ClientAddresses balancers, int advertisedPort) {}
 
-    public ProxyConfig with(Ingress newIngress) {
-        return new ProxyConfig(
-                host,
-                port,
-                clients,
-                newIngress,
-                eventLoops,
-                consistency,
-                transactionReplay,
-                unsafeRowChanges,
-                limits,
-                timeouts,
-                tls);
+    public Builder toBuilder() {
+        return new Builder(this);
     }
 
-    public ProxyConfig with(Limits newLimits) {
-        return new ProxyConfig(
-                host,
-                port,
-                clients,
-                ingress,
-                eventLoops,
-                consistency,
-                transactionReplay,
-                unsafeRowChanges,
-                newLimits,
-                timeouts,
-                tls);
-    }
+    /** Builds a changed copy of a configuration, with the same address and clients. Not thread-safe. */
+    public static final class Builder {
+        private final ProxyConfig original;
+        private Ingress ingress;
+        private int eventLoops;
+        private Consistency consistency;
+        private boolean transactionReplay;
+        private boolean unsafeRowChanges;
+        private Limits limits;
+        private Timeouts timeouts;
+        private ClientTls tls;
 
-    public ProxyConfig with(Timeouts newTimeouts) {
-        return new ProxyConfig(
-                host,
-                port,
-                clients,
-                ingress,
-                eventLoops,
-                consistency,
-                transactionReplay,
-                unsafeRowChanges,
-                limits,
-                newTimeouts,
-                tls);
-    }
+        private Builder(ProxyConfig original) {
+            this.original = original;
+            this.ingress = original.ingress;
+            this.eventLoops = original.eventLoops;
+            this.consistency = original.consistency;
+            this.transactionReplay = original.transactionReplay;
+            this.unsafeRowChanges = original.unsafeRowChanges;
+            this.limits = original.limits;
+            this.timeouts = original.timeouts;
+            this.tls = original.tls;
+        }
 
-    public ProxyConfig with(Consistency newConsistency) {
-        return new ProxyConfig(
-                host,
-                port,
-                clients,
-                ingress,
-                eventLoops,
-                newConsistency,
-                transactionReplay,
-                unsafeRowChanges,
-                limits,
-                timeouts,
-                tls);
-    }
+        public Builder ingress(Ingress ingress) {
+            this.ingress = ingress;
+            return this;
+        }
 
-    public ProxyConfig withTransactionReplay(boolean enabled) {
-        return new ProxyConfig(
-                host,
-                port,
-                clients,
-                ingress,
-                eventLoops,
-                consistency,
-                enabled,
-                unsafeRowChanges,
-                limits,
-                timeouts,
-                tls);
-    }
+        public Builder eventLoops(int eventLoops) {
+            this.eventLoops = eventLoops;
+            return this;
+        }
 
-    public ProxyConfig withUnsafeRowChanges(boolean allowed) {
-        return new ProxyConfig(
-                host,
-                port,
-                clients,
-                ingress,
-                eventLoops,
-                consistency,
-                transactionReplay,
-                allowed,
-                limits,
-                timeouts,
-                tls);
-    }
+        public Builder consistency(Consistency consistency) {
+            this.consistency = consistency;
+            return this;
+        }
 
-    public ProxyConfig with(ClientTls newTls) {
-        return new ProxyConfig(
-                host,
-                port,
-                clients,
-                ingress,
-                eventLoops,
-                consistency,
-                transactionReplay,
-                unsafeRowChanges,
-                limits,
-                timeouts,
-                newTls);
+        public Builder transactionReplay(boolean transactionReplay) {
+            this.transactionReplay = transactionReplay;
+            return this;
+        }
+
+        public Builder unsafeRowChanges(boolean unsafeRowChanges) {
+            this.unsafeRowChanges = unsafeRowChanges;
+            return this;
+        }
+
+        public Builder limits(Limits limits) {
+            this.limits = limits;
+            return this;
+        }
+
+        public Builder timeouts(Timeouts timeouts) {
+            this.timeouts = timeouts;
+            return this;
+        }
+
+        public Builder tls(ClientTls tls) {
+            this.tls = tls;
+            return this;
+        }
+
+        public ProxyConfig build() {
+            return new ProxyConfig(
+                    original.host,
+                    original.port,
+                    original.clients,
+                    ingress,
+                    eventLoops,
+                    consistency,
+                    transactionReplay,
+                    unsafeRowChanges,
+                    limits,
+                    timeouts,
+                    tls);
+        }
     }
 }

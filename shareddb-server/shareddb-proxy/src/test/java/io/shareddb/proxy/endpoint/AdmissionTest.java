@@ -18,8 +18,9 @@ class AdmissionTest {
     private long nextId;
 
     private static Admission admission(int maxConnections, int maxPerAddress, int maxUnauthenticated) {
-        ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.0/8"))
-                .with(new ProxyConfig.Limits(maxConnections, maxPerAddress, maxUnauthenticated, 1 << 20));
+        ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.0/8")).toBuilder()
+                .limits(new ProxyConfig.Limits(maxConnections, maxPerAddress, maxUnauthenticated, 1 << 20))
+                .build();
         return new Admission(() -> config, new ProxyMetrics(List.of()));
     }
 

@@ -22,8 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProxyProtocolTest {
     private static final String BALANCER = "10.0.0.9";
     private static final String HEADER = "PROXY TCP4 192.0.2.7 10.0.0.9 5000 3306\r\n";
-    private static final ProxyConfig CONFIG = ProxyConfig.of("127.0.0.1", 3307, address -> true)
-            .with(new ProxyConfig.Ingress(AddressAllowList.parse(BALANCER), 0));
+    private static final ProxyConfig CONFIG = ProxyConfig.of("127.0.0.1", 3307, address -> true).toBuilder()
+            .ingress(new ProxyConfig.Ingress(AddressAllowList.parse(BALANCER), 0))
+            .build();
 
     private final PendingConnections pending = new PendingConnections(2);
     private final List<String> accepted = new ArrayList<>();

@@ -253,7 +253,9 @@ class ForwarderTest {
     private void exceedLeaderWait(Exchange exchange) {
         Duration hour = Duration.ofHours(1);
         node.currentConfig()
-                .set(node.config().with(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, Duration.ZERO, hour)));
+                .set(node.config().toBuilder()
+                        .timeouts(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, Duration.ZERO, hour))
+                        .build());
         leader = Optional.empty();
         forwarder.advance(exchange);
     }

@@ -187,8 +187,11 @@ public final class MySqlEndpoint implements ClientEndpoint {
 
     @Override
     public void reconfigure(ProxyConfig other) {
-        config.updateAndGet(
-                previous -> previous.with(other.limits()).with(other.timeouts()).with(other.consistency()));
+        config.updateAndGet(previous -> previous.toBuilder()
+                .limits(other.limits())
+                .timeouts(other.timeouts())
+                .consistency(other.consistency())
+                .build());
     }
 
     @Override

@@ -233,7 +233,7 @@ class LostLeaderTest {
 
     @Test
     void writeThatIsCanceledWhileItsBlockOpensIsNotSent() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         send(INSERT);
         assertThat(session.cancel()).isCompleted();
         complete("BEGIN", TransactionStatus.IN_TRANSACTION);
@@ -246,7 +246,7 @@ class LostLeaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"different answer", "notice", "parameter", "second failure", "timeout"})
     void failedReplayRollsBackInsteadOfCommitting(String failure) {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         loseLeaderWithPendingSearch();
         send("COMMIT");
@@ -278,7 +278,7 @@ class LostLeaderTest {
 
     @Test
     void transactionThatIsLostDirectlyAfterItsReplayCannotCommit() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         loseLeaderWithPendingSearch();
         send("COMMIT");
@@ -311,7 +311,7 @@ class LostLeaderTest {
 
     @Test
     void listenerDoesNotKeepATransactionThatItsLeaderOutlived() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         send("LISTEN a");
         complete("LISTEN", TransactionStatus.IDLE);
         respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("CHANNEL", "61", "")));
@@ -324,7 +324,7 @@ class LostLeaderTest {
 
     @Test
     void transactionIsNotReplayedOnTheSameLeader() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         loseLeaderWithPendingSearch();
         send("COMMIT");
@@ -335,7 +335,7 @@ class LostLeaderTest {
 
     @Test
     void transactionIsNotReplayedUnlessTheLogExplainsItsLoss() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         loseLeader();
 
@@ -346,12 +346,12 @@ class LostLeaderTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void transactionIsNotReplayedAfterTheOptionWasTurnedOff(boolean bySession) {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         if (bySession) {
             runInBlock("SET LOCAL shareddb.transaction_replay = off");
         } else {
-            config = config.withTransactionReplay(false);
+            setReplay(false);
         }
         loseLeaderWithPendingSearch();
         send("COMMIT");
@@ -381,7 +381,7 @@ class LostLeaderTest {
 
     @Test
     void rollbackOfALostTransactionSucceedsWithoutAReplay() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         loseLeaderWithPendingSearch();
         send("ROLLBACK");
@@ -395,7 +395,7 @@ class LostLeaderTest {
 
     @Test
     void transactionWithAnAdvisoryLockIsNotReplayed() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         send("SELECT pg_advisory_xact_lock(1)");
         loseLeaderWithPendingSearch();
@@ -416,7 +416,7 @@ class LostLeaderTest {
 
     @Test
     void transactionWhoseEffectsMayEscapeIsRolledBack() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         beginAndWrite();
         loseLeaderWithPendingSearch();
         send("COMMIT");
@@ -585,7 +585,7 @@ class LostLeaderTest {
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
     void unconfirmedBeginRunsAgainBeforeItsStatement(boolean refused, boolean replay) {
-        config = config.withTransactionReplay(replay);
+        setReplay(replay);
         beginEarly();
         send(INSERT);
         if (refused) {
@@ -720,10 +720,12 @@ class LostLeaderTest {
 
     private void setLeaderWait(Duration wait) {
         Duration hour = Duration.ofHours(1);
-        config = config.with(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, wait, hour));
+        config = config.toBuilder().timeouts(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, wait, hour)).build();
     }
 
-    private void beginAndWrite() {
+    private void setReplay(boolean enabled) { config = config.toBuilder().transactionReplay(enabled).build(); }
+
+private void beginAndWrite() {
         runInBlock("BEGIN");
         runInBlock(INSERT);
     }
@@ -735,7 +737,7 @@ class LostLeaderTest {
     }
 
     private void sendWrappedWrite() {
-        config = config.withTransactionReplay(true);
+        setReplay(true);
         send(INSERT);
         complete("BEGIN", TransactionStatus.IN_TRANSACTION);
     }
