@@ -12,6 +12,7 @@ import io.shareddb.protocol.command.ComBinlogDump;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.wire.Packets;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -194,6 +195,11 @@ class BinlogAccessTest {
 
         @Override
         public void commandAnswered() {}
+
+        @Override
+        public SessionValues handover() {
+            return SessionValues.NONE;
+        }
 
         @Override
         public void loginFailed() {}

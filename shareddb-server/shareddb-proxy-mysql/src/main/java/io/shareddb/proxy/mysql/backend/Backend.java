@@ -13,6 +13,7 @@ import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -94,8 +95,8 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     private final ClientSession handshake;
     private final long openedNanos = System.nanoTime();
     private final Set<StateKind> diagnostics = EnumSet.noneOf(StateKind.class);
+    private final HandoverDecoder handover = new HandoverDecoder();
     private boolean mayListWarnings;
-    private String handover = "";
     private Owner owner;
     private @Nullable Origin origin;
     private @Nullable ResponseStream response;
@@ -243,17 +244,16 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return handshake.greeting().serverVersion().contains("MariaDB");
     }
 
-    /** Keeps the values of a {@link ProxyErrors#notLeader(String)}. Must be called before {@link #endResponse}. */
-    public void onDismissed(ErrPacket notLeader) {
-        handover = notLeader.message();
+    /** Records a {@link ProxyErrors#notLeader}. Must be called before {@link #endResponse}. */
+    public void onDismissed() {
         if (setup == Setup.ASSUMED) {
             setup = Setup.REFUSED;
         }
     }
 
-    /** Returns the message of that error, or an empty string. */
-    public String handover() {
-        return handover;
+    /** Returns the session values that the peer sent before that error. */
+    public SessionValues handover() {
+        return handover.values();
     }
 
     public boolean isOpen() {
@@ -357,6 +357,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             setup = Setup.DONE;
         }
         response = null;
+        handover.onResponseEnded();
         channel.config().setAutoRead(true);
     }
 
@@ -433,7 +434,10 @@ public final class Backend extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        ByteBuf chunk = (ByteBuf) message;
+        ByteBuf chunk = handover.decode((ByteBuf) message);
+        if (chunk == null) {
+            return;
+        }
         ResponseStream pending = response;
         if (pending == null) {
             try {
@@ -454,7 +458,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             if (error.number() == ProxyErrors.killed().number()) {
                 owner.killed(this);
             } else if (ProxyErrors.isNotLeader(error)) {
-                onDismissed(error);
+                onDismissed();
             }
         }
         channel.close();

@@ -74,7 +74,7 @@ public final class InternalQuery implements ResponseStream.Listener {
             Optional<ErrPacket> error, Optional<String> value, boolean numeric, long statementId, ServerStatus status) {
         public static final Result LOST = of(CLOSED_BY_PROXY);
 
-        static Result of(ErrPacket error) {
+        public static Result of(ErrPacket error) {
             return new Result(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
         }
 
@@ -234,7 +234,7 @@ public final class InternalQuery implements ResponseStream.Listener {
     @Override
     public boolean onError(ErrPacket error, boolean nothingForwarded) {
         if (ProxyErrors.isNotLeader(error)) {
-            backend.onDismissed(error);
+            backend.onDismissed();
         }
         backend.endResponse();
         packets.release();

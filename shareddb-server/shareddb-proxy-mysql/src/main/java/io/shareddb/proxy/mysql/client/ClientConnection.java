@@ -11,6 +11,8 @@ import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.wire.Payload;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
+import io.shareddb.proxy.continuity.SessionValues;
+import io.shareddb.proxy.mysql.wire.HandoverPacket;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.List;
 import java.util.Objects;
@@ -35,6 +37,9 @@ public final class ClientConnection {
 
         /** Called just before the proxy answers a command with an error of its own. */
         void commandFailed(ErrPacket error);
+
+        /** Returns the values that a peer needs to continue the session on another leader. */
+        SessionValues handover();
 
         /** Called just before the pending login fails. */
         void loginFailed();
@@ -256,6 +261,13 @@ public final class ClientConnection {
             return;
         }
         discardHeld();
+        if (peer && payload.equals(ProxyErrors.notLeader())) {
+            writePacket(new HandoverPacket(listener.handover()), sequenceId);
+        }
+        writePacket(payload, sequenceId);
+    }
+
+    private void writePacket(Payload payload, int sequenceId) {
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(sequenceId);
         writer.write(PayloadEncoder.frame(channel.alloc(), payload, sequence));

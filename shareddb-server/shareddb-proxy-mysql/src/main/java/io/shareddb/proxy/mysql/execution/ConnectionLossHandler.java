@@ -72,7 +72,7 @@ final class ConnectionLossHandler {
                 && !session.client().isLoggingIn()
                 && session.state().loginDefaults() != null
                 && (engineLost || !session.cluster().role().writable())) {
-            session.client().refuseAndClose(session.state().deferred().handover(), 1);
+            session.client().refuseAndClose(ProxyErrors.notLeader(), 1);
         }
     }
 
@@ -83,7 +83,7 @@ final class ConnectionLossHandler {
             if (request instanceof Request.Login || !request.hasResponse()) {
                 session.client().close();
             } else {
-                session.client().refuseAndClose(session.state().deferred().handover());
+                session.client().refuseAndClose(ProxyErrors.notLeader());
             }
             return true;
         }

@@ -151,7 +151,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         Backend backend = role == null ? null : closeIfDatabaseDropped(backends.get(role));
         if (role == null) {
             if (session.isPeer() && !view.switching()) {
-                active.fail(session.state().deferred().handover()); // The forwarding proxy can find the current leader.
+                active.fail(ProxyErrors.notLeader()); // The forwarding proxy can find the current leader.
             } else {
                 startTimer(execution);
             }
@@ -574,7 +574,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             return ProxyErrors.engineUnreachable(view.writable(), waited, FailureText.of(engineFailure));
         }
         if (session.isPeer()) {
-            return session.state().deferred().handover();
+            return ProxyErrors.notLeader();
         }
         return request.readsRows() && !view.readable()
                 ? ProxyErrors.noEngineForRead(waited, view.state())

@@ -133,7 +133,7 @@ final class ForwardingPath extends BackendPath {
         @Override
         boolean interceptError(ErrPacket error, boolean nothingForwarded) {
             if (nothingForwarded && ProxyErrors.isNotLeader(error)) {
-                backend.onDismissed(error);
+                backend.onDismissed();
                 backend.endResponse();
                 if (carriesBegin) {
                     begin.defer(backend);

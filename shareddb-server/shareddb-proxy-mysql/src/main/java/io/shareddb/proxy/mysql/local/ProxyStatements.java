@@ -112,7 +112,7 @@ public final class ProxyStatements {
             if (session.isPeer()
                     && select.variable().equals(SEQ)
                     && session.state().lost().any()) { // The status flags of a result would hide the loss.
-                return failure(session.state().deferred().handover());
+                return failure(ProxyErrors.notLeader());
             }
             return value(select.variable()).map(value -> new Reply.Result(TextResult.of(select.column(), value)));
         }
@@ -193,7 +193,9 @@ public final class ProxyStatements {
                         return failure(ProxyErrors.wrongValue(variable, value, "ON, OFF or DEFAULT"));
                     }
                     changes.add(
-                            variable.equals(TRACK_SEQ) ? () -> state.tracked().seq(wanted.get()) : () -> state.transactionReplay(reset ? null : wanted.get()));
+                            variable.equals(TRACK_SEQ)
+                                    ? () -> state.tracked().seq(wanted.get())
+                                    : () -> state.transactionReplay(reset ? null : wanted.get()));
                 }
                 case LostState.VARIABLE, LostState.COUNTS_VARIABLE -> {
                     if (!session.isPeer()) {
@@ -231,9 +233,7 @@ public final class ProxyStatements {
                 .history()
                 .readIndex()
                 .handleAsync(
-                        (seq, failure) -> failure == null
-                                ? seqResult(seq)
-                                : new Reply.Failure(session.state().deferred().handover()),
+                        (seq, failure) -> failure == null ? seqResult(seq) : new Reply.Failure(ProxyErrors.notLeader()),
                         session.channel().eventLoop());
     }
 

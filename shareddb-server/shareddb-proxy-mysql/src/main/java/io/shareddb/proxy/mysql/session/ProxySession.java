@@ -14,6 +14,7 @@ import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.ProtocolErrors;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
@@ -159,8 +160,8 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes the session after its channel has closed. */
-public void channelClosed() {
-client.markClosed();
+    public void channelClosed() {
+        client.markClosed();
     }
 
     /** Dispatches the client's packets. */
@@ -219,6 +220,11 @@ client.markClosed();
         @Override
         public void commandFailed(ErrPacket error) {
             Diagnostics.onOwnError(session, error);
+        }
+
+        @Override
+        public SessionValues handover() {
+            return session.state().deferred().handover();
         }
 
         @Override

@@ -1,24 +1,21 @@
 package io.shareddb.proxy.mysql.state;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.backend.InternalQuery.Result;
-import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
+import io.shareddb.proxy.mysql.wire.HandoverPacket;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +23,22 @@ import org.jspecify.annotations.Nullable;
  * replace its warnings and counts, so the proxy reads the values later. Event loop only.
  *
  * <p>The leader defers the same reads for a forwarded session, runs them before a switchover, and hands the results
- * to the client's node. Each result is a line with URL-encoded fields, without the last one for NULL:
- *
- * <pre>expression | space | error number, or 0 | space | true if numeric | space | value</pre>
+ * to the client's node in a {@link HandoverPacket}. The name of each entry is its expression.
  */
 public final class DeferredReads {
     private static final int MAX_READS = 32;
-    private static final int MAX_LINE_LENGTH = 32_768;
+    private static final int MAX_ENTRY_BYTES = HandoverPacket.MAX_VALUES_BYTES / MAX_READS;
 
     private final Map<String, Read> pending = new LinkedHashMap<>();
-    private final Map<String, String> lines = new HashMap<>();
+    private final Map<String, SessionValues.Entry> results = new HashMap<>();
+
+    /** The kinds of entry in a handover. */
+    private enum Kind {
+        TEXT,
+        NUMBER,
+        /** The read has failed, and the value is the error number. */
+        ERROR
+    }
 
     private record Read(Backend backend, Supplier<CompletionStage<Result>> query, Consumer<Result> receiver) {}
 
@@ -51,7 +54,7 @@ public final class DeferredReads {
     }
 
     void invalidate(String expression) {
-        lines.remove(expression);
+        results.remove(expression);
     }
 
     public boolean isEmpty() {
@@ -89,35 +92,42 @@ public final class DeferredReads {
     }
 
     private void keep(String expression, Result result) {
-        String line = "\n" + URLEncoder.encode(expression, UTF_8) + " "
-                + result.error().map(ErrPacket::number).orElse(0) + " " + result.numeric()
-                + result.value()
-                        .map(value -> " " + URLEncoder.encode(value, UTF_8))
-                        .orElse("");
-        if (lines.size() >= MAX_READS) {
-            lines.clear();
+        SessionValues.Entry entry = entryOf(expression, result);
+        if (results.size() >= MAX_READS) {
+            results.clear();
         }
-        if (line.length() <= MAX_LINE_LENGTH) {
-            lines.put(expression, line);
+        if (entry.encodedBytes() <= MAX_ENTRY_BYTES) {
+            results.put(expression, entry);
         }
     }
 
-    /** Returns the error that ends a forwarded session, with the results that are still current. */
-    public ErrPacket handover() {
-        return ProxyErrors.notLeader(String.join("", lines.values()));
+    private static SessionValues.Entry entryOf(String expression, Result result) {
+        if (result.error().isPresent()) {
+            int number = result.error().get().number();
+            return new SessionValues.Entry(Kind.ERROR.name(), expression, Integer.toString(number));
+        }
+        Kind kind = result.numeric() ? Kind.NUMBER : Kind.TEXT;
+        return new SessionValues.Entry(kind.name(), expression, result.value().orElse(null));
+    }
+
+    private static Result resultOf(SessionValues.Entry entry) {
+        Kind kind = Kind.valueOf(entry.kind());
+        Optional<String> value = Optional.ofNullable(entry.value());
+        if (kind == Kind.ERROR) {
+            return Result.of(new ErrPacket(Integer.parseInt(value.orElseThrow()), null, ""));
+        }
+        return new Result(Optional.empty(), value, kind == Kind.NUMBER, 0, ServerStatus.AUTOCOMMIT);
+    }
+
+    /** Returns the results that are still current. */
+    public SessionValues handover() {
+        return new SessionValues(List.copyOf(results.values()));
     }
 
     /** Completes the reads of a lost backend from its handover. */
     public void onLost(Backend backend) {
         Map<String, Result> known = new HashMap<>();
-        backend.handover().lines().skip(1).map(line -> line.split(" ", -1)).forEach(fields -> {
-            Optional<String> value = Stream.of(fields).skip(3).findFirst().map(text -> URLDecoder.decode(text, UTF_8));
-            Optional<ErrPacket> error = Optional.of(new ErrPacket(Integer.parseInt(fields[1]), null, ""))
-                    .filter(packet -> packet.number() != 0);
-            known.put(
-                    URLDecoder.decode(fields[0], UTF_8),
-                    new Result(error, value, Boolean.parseBoolean(fields[2]), 0, ServerStatus.AUTOCOMMIT));
-        });
+        backend.handover().entries().forEach(entry -> known.put(entry.name(), resultOf(entry)));
         new LinkedHashMap<>(pending).forEach((expression, read) -> {
             if (read.backend() == backend && pending.remove(expression, read)) {
                 read.receiver().accept(known.getOrDefault(expression, Result.LOST));

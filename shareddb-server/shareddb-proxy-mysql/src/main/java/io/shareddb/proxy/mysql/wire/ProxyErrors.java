@@ -192,19 +192,16 @@ public final class ProxyErrors {
 
     /**
      * Returns the error with which a node reports that it is not the leader and has executed nothing. It is sent only
-     * to other nodes, never to clients.
-     *
-     * @param handover the session's values that the other node may not have read yet
+     * to other nodes, never to clients. A {@link HandoverPacket} precedes it.
      */
-    public static ErrPacket notLeader(String handover) {
-        return new ErrPacket(
-                NOT_LEADER, NOT_LEADER_SQL_STATE, "this node does not lead; nothing was executed" + handover);
+    public static ErrPacket notLeader() {
+        return new ErrPacket(NOT_LEADER, NOT_LEADER_SQL_STATE, "this node does not lead; nothing was executed");
     }
 
-    /** Returns the error for a command whose preamble has failed. A node treats it like {@link #notLeader(String)}. */
+    /** Returns the error for a command whose preamble has failed. A node treats it like {@link #notLeader}. */
     public static ErrPacket preambleFailed(ErrPacket cause) {
         if (isNotLeader(cause)) {
-            return cause; // The message has the handover.
+            return cause; // The peer needs the handover that precedes this error.
         }
         return new ErrPacket(NOT_LEADER, NOT_LEADER_SQL_STATE, "nothing was executed after error " + cause.number());
     }
