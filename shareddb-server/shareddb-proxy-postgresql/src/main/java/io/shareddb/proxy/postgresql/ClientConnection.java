@@ -9,6 +9,7 @@ import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.ProxyProtocol;
@@ -175,7 +176,8 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
                     node.host().history().readIndex(),
                     node.config().timeouts().handshake(),
                     result -> result.ifPresentOrElse(
-                            seq -> new LeaderReport(seq, node.progress().catalogSeq(), Effects.NONE, 0, "")
+                            seq -> new LeaderReport(
+                                            seq, node.progress().catalogSeq(), Effects.NONE, 0, SessionValues.NONE)
                                     .write(link.output()),
                             link::close));
         }

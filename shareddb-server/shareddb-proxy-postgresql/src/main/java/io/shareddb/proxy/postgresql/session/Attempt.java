@@ -9,6 +9,7 @@ import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
@@ -32,7 +33,7 @@ final class Attempt {
     private final boolean startedFree;
     private boolean withinMessage;
     private boolean ownError;
-    private String reportedState = "";
+    private SessionValues reportedState = SessionValues.NONE;
     private @Nullable ErrorResponse farewell;
 
     enum Outcome {
@@ -105,8 +106,8 @@ final class Attempt {
         return startedFree && !answer.isVisible();
     }
 
-    /** Returns the text of the snapshot that the leader has taken after the batch, or an empty string. */
-    String reportedState() {
+    /** Returns the values of the snapshot that the leader has taken after the batch, if any. */
+    SessionValues reportedState() {
         return reportedState;
     }
 
@@ -165,7 +166,7 @@ final class Attempt {
     private Outcome onReady(TransactionStatus status) {
         guard.onAnswered();
         backend.status(status);
-        reportedState = backend.kind() == Backend.Kind.PEER ? backend.finalState() : "";
+        reportedState = backend.kind() == Backend.Kind.PEER ? backend.finalState() : SessionValues.NONE;
         backend.onBatch(session.state().transactionEffects());
         if (sender.onAnswered().type() == FrontendMessages.QUERY) {
             changes.onClosed("");

@@ -9,6 +9,7 @@ import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.Topology;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.Leadership;
 import io.shareddb.proxy.postgresql.link.Link;
@@ -58,7 +59,7 @@ final class Backend {
     private boolean hasObsoleteUnnamed;
     private @Nullable Query query;
     private @Nullable Effects unread;
-    private String finalState = "";
+    private SessionValues finalState = SessionValues.NONE;
     private long xid;
     private final Optional<Leadership> leadership;
 
@@ -173,7 +174,7 @@ final class Backend {
     /** Records that a batch has run, in a transaction with {@code effects}. */
     void onBatch(Effects effects) {
         unread = effects;
-        finalState = "";
+        finalState = SessionValues.NONE;
     }
 
     /** Returns the effects of the last transaction, or null if the session's state has been read since. */
@@ -182,14 +183,14 @@ final class Backend {
         return unread;
     }
 
-    /** Returns the text of a snapshot that the leader has taken since the last batch, or an empty string. */
-    String finalState() {
+    /** Returns the values of a snapshot that the leader has taken since the last batch, if any. */
+    SessionValues finalState() {
         return finalState;
     }
 
-    void finalState(String text) {
+    void finalState(SessionValues values) {
         unread = null;
-        finalState = text;
+        finalState = values;
     }
 
     /** Returns the ID of the open transaction if it is known to have written, and otherwise 0. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
@@ -41,7 +42,7 @@ final class Execution {
     private Verdict verdict = UNDECIDED;
     private boolean wrapped; // The attempt runs in a transaction block that the client does not know.
     private Runnable undoAttempt = () -> {};
-    private String stateForPeer = "";
+    private SessionValues stateForPeer = SessionValues.NONE;
     private boolean replayDue;
     private boolean canceled;
 
@@ -344,10 +345,11 @@ final class Execution {
         if (!current.reportedState().isEmpty()) {
             state.onSnapshot(StateSnapshot.of(current.reportedState()));
         } else if (!session.isPeer() || (session.login().offersEarlyQueries() && state.isListable())) {
-            current.backend().query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf)
-                    .ifPresent(text -> {
-                        state.onSnapshot(StateSnapshot.of(text));
-                        stateForPeer = text.length() <= LeaderReport.MAX_STATE_BYTES ? text : "";
+            current.backend().query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::valuesOf)
+                    .ifPresent(values -> {
+                        state.onSnapshot(StateSnapshot.of(values));
+                        stateForPeer =
+                                values.encodedBytes() <= LeaderReport.MAX_STATE_BYTES ? values : SessionValues.NONE;
                     }));
         }
     }

@@ -10,6 +10,7 @@ import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -208,7 +209,7 @@ public final class ProxySession {
             reconnectDue = state.isListening() && !state.inTransaction();
         } else if (awaitsFinalState(backend) && !backend.isQuerying()) {
             backend.query(state.snapshotQuery(), rows -> {
-                backend.finalState(rows.map(StateSnapshot::textOf).orElse(""));
+                backend.finalState(rows.map(StateSnapshot::valuesOf).orElse(SessionValues.NONE));
                 session.reportProgress(backend, Effects.NONE);
             });
         }

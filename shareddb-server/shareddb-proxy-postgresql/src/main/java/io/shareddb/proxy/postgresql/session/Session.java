@@ -15,6 +15,7 @@ import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.continuity.Journal;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Login;
@@ -296,7 +297,7 @@ final class Session {
     /** Makes later reads see the transaction {@code seq}, which this session has committed. */
     void onCommitted(long seq) {
         boolean defines = state.transactionEffects().has(Effect.CHANGES_CATALOG);
-        onReport(new LeaderReport(seq, defines ? seq : 0, Effects.NONE, 0, ""));
+        onReport(new LeaderReport(seq, defines ? seq : 0, Effects.NONE, 0, SessionValues.NONE));
     }
 
     /** Records this leader's progress before a message that reveals commits, and passes it on to a peer. */
@@ -304,8 +305,8 @@ final class Session {
         reportProgress(source, effects, source.finalState());
     }
 
-    /** Reports the progress together with the text of a snapshot, which may be empty. */
-    void reportProgress(Backend source, Effects effects, String snapshot) {
+    /** Reports the progress together with the values of a snapshot, which may be empty. */
+    void reportProgress(Backend source, Effects effects, SessionValues snapshot) {
         if (source.kind() == Backend.Kind.PRIMARY) {
             LeaderReport report = new LeaderReport(
                     node.host().history().committedSeq(),

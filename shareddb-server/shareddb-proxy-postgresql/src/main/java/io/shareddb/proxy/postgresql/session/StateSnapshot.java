@@ -2,6 +2,7 @@ package io.shareddb.proxy.postgresql.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.shareddb.proxy.continuity.SessionValues;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -9,12 +10,13 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The state of a session as its engine lists it. Texts travel as hexadecimal UTF-8, so neither the client's encoding
- * nor its string syntax matters. Immutable.
+ * The state of a session as its engine lists it. SQL carries texts as hexadecimal UTF-8, so neither the client's
+ * encoding nor its string syntax matters. Immutable.
  *
  * @param settings the values that the session has assigned, in an order in which they can be assigned again
  * @param channels the channels on which the session listens
@@ -29,7 +31,7 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<St
                 pg_catalog.encode(pg_catalog.convert_to(value, 'UTF8'), 'hex')
             FROM (%s) AS state(kind, name, value) WHERE value IS NOT NULL""";
 
-    /** Returns the query whose rows {@link #textOf} reads. The names of custom settings contain no quotes. */
+    /** Returns the query whose rows {@link #valuesOf} reads. The names of custom settings contain no quotes. */
     static String query(Collection<String> customSettings) {
         String query = QUERY.formatted(StateKind.listAll(
                 customSettings.stream().map(name -> "'" + name + "'").collect(Collectors.joining(", "))));
@@ -38,22 +40,23 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<St
     }
 
     /** Returns the rows in the form that {@link #of} reads, and that a leader sends to its peer. */
-    static String textOf(List<List<String>> rows) {
-        return rows.stream().map(row -> String.join(" ", row)).collect(Collectors.joining(","));
+    static SessionValues valuesOf(List<List<String>> rows) {
+        return new SessionValues(rows.stream()
+                .map(row -> new SessionValues.Entry(row.get(0), decode(row.get(1)), decode(row.get(2))))
+                .toList());
     }
 
-    static StateSnapshot of(String text) {
+    static StateSnapshot of(SessionValues values) {
         StateSnapshot snapshot =
                 new StateSnapshot(new LinkedHashMap<>(), new ArrayList<>(), EnumSet.noneOf(StateKind.class));
-        for (String line : text.split(",", -1)) {
-            String[] row = line.split(" ", -1);
-            StateKind kind = StateKind.valueOf(row[0]);
+        for (SessionValues.Entry entry : values.entries()) {
+            StateKind kind = StateKind.valueOf(entry.kind());
             if (kind.pins()) {
                 snapshot.pins.add(kind);
             } else if (kind == StateKind.CHANNEL) {
-                snapshot.channels.add(decode(row[1]));
+                snapshot.channels.add(entry.name());
             } else {
-                snapshot.settings.put(decode(row[1]), decode(row[2]));
+                snapshot.settings.put(entry.name(), Objects.requireNonNull(entry.value()));
             }
         }
         return snapshot;

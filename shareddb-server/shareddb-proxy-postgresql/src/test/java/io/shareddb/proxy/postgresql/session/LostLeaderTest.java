@@ -22,6 +22,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -35,11 +36,9 @@ import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -374,7 +373,7 @@ class LostLeaderTest {
         send("DO ''");
         complete("DO", TransactionStatus.IDLE);
         ByteBuf messages = Unpooled.buffer();
-        new LeaderReport(0, 0, Effects.NONE, 0, "SETTING 61 62").write(messages);
+        new LeaderReport(0, 0, Effects.NONE, 0, setting("a", "b")).write(messages);
         respond(ProxyErrors.NOT_LEADER.write(messages));
         assertThat(read(client)).containsExactly("DO", "IDLE");
     }
@@ -546,7 +545,7 @@ class LostLeaderTest {
     void stateThatArrivesWithTheAnswerIsRestored() {
         send("SET a = b");
         ByteBuf report = Unpooled.buffer();
-        new LeaderReport(0, 0, Effects.NONE, 0, "SETTING 61 62").write(report);
+        new LeaderReport(0, 0, Effects.NONE, 0, setting("a", "b")).write(report);
         respond(report);
         complete("SET", TransactionStatus.IDLE);
         assertThat(read(client)).containsExactly("SET", "IDLE");
@@ -659,8 +658,7 @@ class LostLeaderTest {
     private void beginEarly() {
         send("SET shareddb.early_begin = on");
         ByteBuf report = Unpooled.buffer();
-        String name = HexFormat.of().formatHex("shareddb.early_begin".getBytes(StandardCharsets.UTF_8));
-        new LeaderReport(0, 0, Effects.NONE, 0, "SETTING " + name + " 6f6e").write(report);
+        new LeaderReport(0, 0, Effects.NONE, 0, setting("shareddb.early_begin", "on")).write(report);
         respond(report);
         complete("SET", TransactionStatus.IDLE);
         assertThat(read(client)).containsExactly("SET", "IDLE");
@@ -720,12 +718,20 @@ class LostLeaderTest {
 
     private void setLeaderWait(Duration wait) {
         Duration hour = Duration.ofHours(1);
-        config = config.toBuilder().timeouts(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, wait, hour)).build();
+        config = config.toBuilder()
+                .timeouts(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, wait, hour))
+                .build();
     }
 
-    private void setReplay(boolean enabled) { config = config.toBuilder().transactionReplay(enabled).build(); }
+    private void setReplay(boolean enabled) {
+        config = config.toBuilder().transactionReplay(enabled).build();
+    }
 
-private void beginAndWrite() {
+    private static SessionValues setting(String name, String value) {
+        return new SessionValues(List.of(new SessionValues.Entry("SETTING", name, value)));
+    }
+
+    private void beginAndWrite() {
         runInBlock("BEGIN");
         runInBlock(INSERT);
     }
