@@ -228,6 +228,12 @@
       </dependency>
       <dependency>
         <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-proxy</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
         <artifactId>shareddb-engine-mysql</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

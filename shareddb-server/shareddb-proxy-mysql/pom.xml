@@ -64,6 +64,12 @@
         </dependency>
         <dependency>
           <groupId>io.shareddb</groupId>
+          <artifactId>shareddb-proxy</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.shareddb</groupId>
           <artifactId>shareddb-engine-mysql</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

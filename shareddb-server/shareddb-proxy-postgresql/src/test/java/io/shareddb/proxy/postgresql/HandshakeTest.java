@@ -22,7 +22,7 @@ import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
-import io.shareddb.proxy.postgresql.session.FakeHost;
+import io.shareddb.proxy.postgresql.session.PostgresHost;
 import io.shareddb.proxy.postgresql.session.Principal;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetAddress;
@@ -52,7 +52,7 @@ class HandshakeTest {
         }
     };
     private final Link link = new Link(channel);
-    private final FakeHost host = new FakeHost();
+    private final PostgresHost host = new PostgresHost();
     private final List<Principal> logins = new ArrayList<>();
     private ProxyConfig config = allowing("192.0.2.1");
     private final ProxyNode node = withFrozenClock(ProxyNode.create(

@@ -8,8 +8,9 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mongodb.process.KeyFile;
-import io.shareddb.proxy.mongodb.session.FakeHost;
+import io.shareddb.proxy.FakeHost;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
+import io.shareddb.proxy.mongodb.session.TestNodes;
 import java.net.InetAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class UserAccountsTest {
     private static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
 
-    private final ProxyNode node = new FakeHost().newNode("127.0.0.1", false);
+    private final ProxyNode node = TestNodes.create(new FakeHost(), "127.0.0.1", false);
     private final UserAccounts accounts = new UserAccounts(node, 0);
 
     @AfterEach

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.wire.Message;
-import io.shareddb.proxy.mongodb.session.FakeHost;
+import io.shareddb.proxy.FakeHost;
 import java.net.InetSocketAddress;
 import java.util.Base64;
 import java.util.List;

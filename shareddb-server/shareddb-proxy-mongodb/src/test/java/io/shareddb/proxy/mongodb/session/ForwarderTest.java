@@ -4,20 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.util.concurrent.Future;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mongodb.wire.Message;
-import io.shareddb.engine.role.NodeState;
-import io.shareddb.engine.role.RoleView;
-import io.shareddb.engine.spi.EngineAccount;
-import io.shareddb.log.NodeId;
-import io.shareddb.log.position.TransactionId;
-import io.shareddb.log.transport.MemberAddress;
-import io.shareddb.proxy.CommittedHistory;
-import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.FakeHost;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
@@ -32,14 +21,12 @@ import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Checks the outcome that a follower reports to its client. The test plays the leader's proxy. */
@@ -49,14 +36,19 @@ class ForwarderTest {
     private static final String IN_TRANSACTION = NUMBERED + ", autocommit: false";
 
     private final EmbeddedChannel client = new EmbeddedChannel();
-    private final List<EmbeddedChannel> streams = new ArrayList<>();
+    private final FakeHost host = new FakeHost();
+    private final List<EmbeddedChannel> streams = host.streams;
     private final ProxyNode node = ProxyNode.create(
             ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1")),
             new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List.of("key")),
-            new Follower());
+            host);
     private final Link link = new Link(client);
-    private Optional<NodeId> leader = Optional.of(new NodeId("leader"));
     private Forwarder forwarder = forwarder(Origin.CLIENT);
+
+    @BeforeEach
+    void follow() {
+        host.follow();
+    }
 
     @AfterEach
     void close() {
@@ -256,7 +248,7 @@ class ForwarderTest {
                 .set(node.config().toBuilder()
                         .timeouts(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, Duration.ZERO, hour))
                         .build());
-        leader = Optional.empty();
+        host.leader = Optional.empty();
         forwarder.advance(exchange);
     }
 
@@ -281,103 +273,5 @@ class ForwarderTest {
         assertThat(reply.getArray("errorLabels").getValues())
                 .map(label -> label.asString().getValue())
                 .containsExactly(labels);
-    }
-
-    private final class Follower implements ProxyHost {
-        @Override
-        public RoleView role() {
-            return new RoleView(NodeState.FOLLOWING, "", 1, leader, false, true, false);
-        }
-
-        @Override
-        public NodeId localId() {
-            return new NodeId("follower");
-        }
-
-        @Override
-        public Future<Channel> openStream(EventLoop loop, MemberAddress address) {
-            streams.add(new EmbeddedChannel());
-            return loop.newSucceededFuture(stream());
-        }
-
-        @Override
-        public CommittedHistory history() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Registration onChange(Consumer<RoleView> listener) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<MemberAddress> leaderAddress() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<MemberAddress> otherAddresses() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public int nodeNumber() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<String> writeRefusalReason() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<Duration> readRefusalDuration() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<InetSocketAddress> leaderEndpoint() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<LocalServer> localServer() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<RemoteServer> remoteServer() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<String> oldestVersion() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<EngineAccount> findAccountsOnPeers(String user) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public boolean isCommitted(TransactionId transactionId) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<Boolean> whenCommitted(TransactionId transactionId) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public long decidingEpoch() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<EngineProcess> runningEngine() {
-            throw new UnsupportedOperationException();
-        }
     }
 }

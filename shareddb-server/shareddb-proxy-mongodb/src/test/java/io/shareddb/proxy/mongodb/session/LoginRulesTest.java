@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.proxy.FakeHost;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.mongodb.auth.Login;
@@ -21,7 +22,7 @@ class LoginRulesTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final FakeHost fakeHost = new FakeHost();
-    private final ProxyNode node = fakeHost.newNode(ALLOWED, true);
+    private final ProxyNode node = TestNodes.create(fakeHost, ALLOWED, true);
 
     @AfterEach
     void close() {
@@ -48,7 +49,7 @@ class LoginRulesTest {
 
     @Test
     void followerRefusesClientsButNotItsApi() {
-        fakeHost.leading = false;
+        fakeHost.follow();
 
         assertThat(refusal(Origin.CLIENT, ALLOWED)).contains("only the leader accepts clients");
         assertThat(refusal(Origin.API, "127.0.0.1")).isEmpty();

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.proxy.FakeHost;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.mongodb.auth.LoginReplay;
@@ -25,7 +26,7 @@ class SessionLoginTest {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("192.0.2.1", 4711);
 
     private final FakeHost host = new FakeHost();
-    private final ProxyNode node = host.newNode("192.0.2.1", false);
+    private final ProxyNode node = TestNodes.create(host, "192.0.2.1", false);
     private final EmbeddedChannel client = new EmbeddedChannel() {
         @Override
         protected SocketAddress remoteAddress0() {
@@ -38,7 +39,7 @@ class SessionLoginTest {
     @BeforeEach
     void sendProof() {
         client.freezeTime();
-        host.leading = false;
+        host.follow();
         Session.accept(node, new Link(client), Origin.CLIENT);
         client.writeInbound(Unpooled.wrappedBuffer(start.bytes()));
         respond(start, ""); // The leader accepts the stream.

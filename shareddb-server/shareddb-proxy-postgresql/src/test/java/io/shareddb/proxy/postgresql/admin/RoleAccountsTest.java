@@ -7,7 +7,7 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.proxy.postgresql.session.FakeHost;
+import io.shareddb.proxy.postgresql.session.PostgresHost;
 import java.net.InetAddress;
 import java.sql.SQLException;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ class RoleAccountsTest {
         };
         Caller.Login login = new Caller.Login("app", "secret");
 
-        try (RoleAccounts accounts = new RoleAccounts(refusing, new FakeHost())) {
+        try (RoleAccounts accounts = new RoleAccounts(refusing, new PostgresHost())) {
             ProblemException refusal = catchThrowableOfType(
                     ProblemException.class,
                     () -> accounts.authenticate(login, InetAddress.getLoopbackAddress(), Freshness.CONFIRMED));

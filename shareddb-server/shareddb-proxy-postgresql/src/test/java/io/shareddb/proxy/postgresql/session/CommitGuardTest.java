@@ -49,7 +49,7 @@ class CommitGuardTest {
     private final EmbeddedChannel client = new EmbeddedChannel();
     private final EmbeddedChannel engine = new EmbeddedChannel();
     private final Link link = new Link(engine);
-    private final FakeHost host = new FakeHost();
+    private final PostgresHost host = new PostgresHost();
     private final ProxyNode node = ProxyNode.create(
             () -> {
                 throw new UnsupportedOperationException();

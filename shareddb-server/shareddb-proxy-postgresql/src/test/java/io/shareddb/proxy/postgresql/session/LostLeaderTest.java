@@ -58,7 +58,7 @@ class LostLeaderTest {
     private final EmbeddedChannel client = new EmbeddedChannel();
     private boolean paused;
     private long generation;
-    private final FakeHost host = new FakeHost();
+    private final PostgresHost host = new PostgresHost();
     private final List<EmbeddedChannel> streams = host.streams;
     private ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1"));
     private final ProxyNode node = ProxyNode.create(

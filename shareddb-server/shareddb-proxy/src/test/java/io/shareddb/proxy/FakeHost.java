@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mongodb.session;
+package io.shareddb.proxy;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -9,77 +9,62 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.log.transport.MemberAddress;
-import io.shareddb.proxy.CommittedHistory;
-import io.shareddb.proxy.ProxyHost;
-import io.shareddb.proxy.WireProtocol;
-import io.shareddb.proxy.config.AddressAllowList;
-import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.core.FailedLogins;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** A node without an engine. The test controls its role and plays the leader's proxy. */
-public final class FakeHost implements ProxyHost {
-    final List<EmbeddedChannel> streams = new ArrayList<>();
-    boolean leading = true;
+/** A node with an empty history and no engine. The test controls its role and plays the leader's proxy. */
+public class FakeHost implements ProxyHost {
+    /** The streams that were opened to the leader, oldest first. */
+    public final List<EmbeddedChannel> streams = new ArrayList<>();
 
-    /** Creates the services of a proxy on this node, with a frozen clock for failed logins. */
-    public ProxyNode newNode(String allowedClients, boolean leaderOnly) {
-        ProxyNode node = ProxyNode.create(
-                ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse(allowedClients)),
-                new WireProtocol.LoginPolicy(user -> true, leaderOnly, "", () -> true, List.of("00".repeat(32))),
-                this);
-        return new ProxyNode(
-                node.currentConfig(),
-                node.logins(),
-                node.host(),
-                node.sessions(),
-                node.engine(),
-                node.keyFile(),
-                new FailedLogins(() -> 0),
-                node.transactions(),
-                node.memory(),
-                node.metrics(),
-                node.statistics());
+    /** The users whose accounts were requested from other nodes. */
+    public final List<String> accountLookups = new CopyOnWriteArrayList<>();
+
+    /** Whether this node leads. Otherwise, it follows. */
+    public boolean writable = true;
+
+    public long epoch = 1;
+    public Optional<NodeId> leader = Optional.empty();
+
+    /** Makes this node a follower of the node {@code leader}. */
+    public void follow() {
+        writable = false;
+        leader = Optional.of(new NodeId("leader"));
     }
 
     @Override
     public RoleView role() {
         return new RoleView(
-                leading ? NodeState.LEADING : NodeState.FOLLOWING,
-                "",
-                1,
-                Optional.of(new NodeId("leader")),
-                leading,
-                true,
-                false);
+                writable ? NodeState.LEADING : NodeState.FOLLOWING, "", epoch, leader, writable, true, false);
     }
 
     @Override
     public Optional<EngineProcess> runningEngine() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
     public CommittedHistory history() {
-        throw new UnsupportedOperationException();
+        return new EmptyHistory();
     }
 
     @Override
     public Registration onChange(Consumer<RoleView> listener) {
-        throw new UnsupportedOperationException();
+        return () -> {};
     }
 
     @Override
     public Optional<MemberAddress> leaderAddress() {
-        throw new UnsupportedOperationException();
+        return leader.map(MemberAddress::new);
     }
 
     @Override
@@ -101,42 +86,43 @@ public final class FakeHost implements ProxyHost {
 
     @Override
     public Optional<String> writeRefusalReason() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
     public Optional<Duration> readRefusalDuration() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
     public NodeId localId() {
-        return new NodeId(leading ? "leader" : "follower");
+        return new NodeId(writable ? "leader" : "follower");
     }
 
     @Override
     public Optional<InetSocketAddress> leaderEndpoint() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
     public Optional<LocalServer> localServer() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
     public Optional<RemoteServer> remoteServer() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
     public Optional<String> oldestVersion() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
     public List<EngineAccount> findAccountsOnPeers(String user) {
-        throw new UnsupportedOperationException();
+        accountLookups.add(user);
+        return List.of();
     }
 
     @Override
@@ -152,5 +138,37 @@ public final class FakeHost implements ProxyHost {
     @Override
     public long decidingEpoch() {
         throw new UnsupportedOperationException();
+    }
+
+    private static final class EmptyHistory implements CommittedHistory {
+        @Override
+        public long committedSeq() {
+            return 0;
+        }
+
+        @Override
+        public long appliedSeq() {
+            return 0;
+        }
+
+        @Override
+        public EnginePosition position() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Duration lag() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<Void> whenCommitted(long seq) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<Long> readIndex() {
+            throw new UnsupportedOperationException();
+        }
     }
 }

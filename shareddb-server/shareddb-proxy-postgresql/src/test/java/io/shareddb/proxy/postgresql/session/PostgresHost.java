@@ -1,0 +1,145 @@
+package io.shareddb.proxy.postgresql.session;
+
+import io.shareddb.engine.DataDirectory;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.proxy.FakeHost;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A {@link FakeHost} with a PostgreSQL engine, whose confirmations the test controls. */
+public final class PostgresHost extends FakeHost {
+    /** The unanswered calls of {@link PostgresServer#confirmCommits}, oldest first. */
+    final Queue<CompletableFuture<Boolean>> confirmations = new ArrayDeque<>();
+
+    /** Runs on the thread that queries the engine, before the query fails. */
+    public Runnable onQuery = () -> {};
+
+    /** Blocks the thread that searches the log. The search fails afterwards. */
+    final CompletableFuture<Boolean> searchReleased = new CompletableFuture<>();
+
+    boolean engineRunning = true;
+
+    @Override
+    public Optional<EngineProcess> runningEngine() {
+        return engineRunning ? Optional.of(new FakeServer()) : Optional.empty();
+    }
+
+    @Override
+    public Optional<LogHistory> transactions() {
+        if (Thread.currentThread().getName().contains("proxy-outcomes")) {
+            searchReleased.join();
+        }
+        return Optional.empty();
+    }
+
+    private final class FakeServer implements EngineProcess, PostgresServer {
+        @Override
+        public CompletionStage<Boolean> confirmCommits() {
+            var confirmation = new CompletableFuture<Boolean>();
+            confirmations.add(confirmation);
+            return confirmation;
+        }
+
+        @Override
+        public CompletionStage<Boolean> confirmFlushed() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Path socket() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public int sessionLimit() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Connection operatorConnection() {
+            onQuery.run();
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isServing() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void retainRows(long reader, long xid) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean hasReplayed(WalPosition position) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<Void> whenReplayed(WalPosition position) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean start() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<DataDirectory> data() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void kill() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void stop(Duration grace) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<Integer> whenExited() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isAlive() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long pid() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Engine administer() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public EngineFamily family() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
