@@ -2,6 +2,7 @@ package io.shareddb.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MembershipManagerTest {
@@ -46,13 +48,21 @@ class MembershipManagerTest {
     private final Member c = member("c", 3, NodeKind.FULL);
     private final Member d = member("d", 4, NodeKind.FULL);
     private final Membership formation = new Membership("c1", "shop", List.of(a, b, c));
-    private final FakeMembershipLog log = new FakeMembershipLog(a.id(), formation.ids());
+    private final FakeLog log = new FakeLog();
     private final MemberDirectory directory = new MemberDirectory(formation, a, new MemoryStateStore());
     private final Map<NodeId, PeerStatus> peers = new HashMap<>();
     private final Map<PeerAddress, Member> reachableNodes = new HashMap<>();
     private final List<String> removals = new ArrayList<>();
     private @Nullable EngineProbeResult reportedEngine; // The engine that a joining node reports.
     private final MembershipManager manager = manager(Optional.of(Duration.ofSeconds(60)));
+
+    @BeforeEach
+    void lead() {
+        log.term = 3;
+        log.leader = Optional.of(a.id());
+        log.commitIndex = 5_000;
+        log.lastIndex = 5_000;
+    }
 
     private static Member member(String id, int number, NodeKind kind) {
         return new Member(
@@ -284,7 +294,7 @@ class MembershipManagerTest {
         assertThat(refusalMessage(join(d))).contains("another node answers there");
         assertThat(refusalMessage(manager.join(new JoinRequest("office", d, true, false))))
                 .contains("CLUSTER_NAME");
-        log.isLeader = false;
+        log.leader = Optional.empty();
         assertThat(refusalMessage(join(d))).contains("is not the leader");
         assertThat(log.changes).isEmpty();
     }
@@ -361,7 +371,7 @@ class MembershipManagerTest {
         setUnreachable(c, Duration.ofSeconds(5));
         setUnreachable(d, Duration.ofSeconds(5));
         assertThat(refusalMessage(manager.replace(b.id(), "disk"))).contains("only 1 of 3 voters are reachable");
-        log.isLeader = false;
+        log.leader = Optional.empty();
         assertThat(refusalMessage(manager.replace(b.id(), "disk"))).contains("is not the leader");
         assertThat(log.changes).isEmpty();
     }

@@ -6,6 +6,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ class DurabilityPolicyTest {
     private final RoleFixture node = new RoleFixture();
 
     DurabilityPolicyTest() {
-        node.log.voters = List.of(RoleFixture.LOCAL_ID, RoleFixture.PEER_ID, THIRD);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID, RoleFixture.PEER_ID, THIRD));
         node.bootId = "first";
         node.newRole();
     }
@@ -100,7 +101,7 @@ class DurabilityPolicyTest {
 
     @Test
     void singleNodeKeepsSyncing() {
-        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID));
         lead();
         assertThat(node.engine.calls).doesNotContain("syncCommits false");
     }
@@ -165,7 +166,7 @@ class DurabilityPolicyTest {
     @Test
     void leaderSyncsAgainWhenItBecomesTheOnlyVoter() {
         leadUnsynced();
-        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID));
         node.executor.advance(Duration.ofSeconds(1));
         assertThat(node.engine.calls).containsSubsequence("syncCommits false", "syncCommits true", "sync");
     }

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.FakeLog;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;

@@ -7,6 +7,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.Clients.Activity;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,7 +184,7 @@ class LeadershipTransferTest {
 
     @Test
     void drainedNodeLeadsIfNoOtherNodeCan() {
-        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID));
         node.start();
         node.role.drain(true);
         node.elect(5);
@@ -210,7 +211,7 @@ class LeadershipTransferTest {
 
     @Test
     void onlyVoterRefusesASwitchoverWithoutClosingItsEngine() {
-        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID));
         lead();
         var leader = transferLeadership(true);
         node.executor.advance(Duration.ofSeconds(1));

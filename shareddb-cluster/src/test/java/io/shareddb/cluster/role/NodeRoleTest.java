@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -303,7 +304,7 @@ class NodeRoleTest {
 
     @Test
     void singleNodeLeadsAgainInSameTermAfterEngineCrash() {
-        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID));
         node.start();
         node.elect(5);
         node.awaitLeading();
@@ -315,7 +316,7 @@ class NodeRoleTest {
 
     @Test
     void doesNotLeadAgainInSameTermWhileItsEntriesAreUncommitted() {
-        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID));
         node.start();
         node.elect(5);
         node.awaitLeading();
@@ -331,7 +332,7 @@ class NodeRoleTest {
     void prefersFollowingNodeAsSuccessor() {
         node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
-        node.log.voters = List.of(new NodeId("a"), new NodeId("aa"), new NodeId("b"));
+        node.log.members = Members.ofVoters(List.of(new NodeId("a"), new NodeId("aa"), new NodeId("b")));
         node.addDonor();
         node.start();
         node.elect(5);

@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.member.PeerAddress;
@@ -11,6 +12,7 @@ import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.IdleDetector;
 import java.io.InputStream;
@@ -40,7 +42,7 @@ abstract class ReplicaSetFixture {
     ReplicaSetRole role = newRole();
 
     void voters(String... names) {
-        log.voters = Stream.of(names).map(NodeId::new).toList();
+        log.members = Members.ofVoters(Stream.of(names).map(NodeId::new).toList());
     }
 
     /** Lets healthy nodes report that they have applied {@code seq}. */

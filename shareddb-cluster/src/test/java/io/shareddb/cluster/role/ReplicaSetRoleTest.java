@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.FakeLog;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.ReplicaSetEngine.MemberState;
 import io.shareddb.engine.role.NodeState;

@@ -7,6 +7,7 @@ import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ class ReseedingTest {
 
     @Test
     void singleNodeKeepsSuspectDataAndLeadsAtOnce() {
-        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        node.log.members = Members.ofVoters(List.of(RoleFixture.LOCAL_ID));
         startAfterPowerLoss();
         node.elect(5);
         node.executor.advance(Duration.ofSeconds(1));

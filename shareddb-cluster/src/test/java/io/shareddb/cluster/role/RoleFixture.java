@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.peer.NodeStatus;

@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
@@ -75,7 +76,8 @@ class SuccessorSelectorTest {
 
     private static List<String> candidates(PeerStatus... peers) {
         FakeLog log = new FakeLog();
-        log.voters = Stream.of(peers).map(peer -> peer.member().id()).toList();
+        log.members = Members.ofVoters(
+                Stream.of(peers).map(peer -> peer.member().id()).toList());
         return SuccessorSelector.candidates(LOCAL_ID, log.state(), List.of(peers)).stream()
                 .map(NodeId::value)
                 .toList();

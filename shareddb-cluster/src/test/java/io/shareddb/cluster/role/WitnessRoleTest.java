@@ -3,12 +3,14 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,11 +127,11 @@ class WitnessRoleTest {
     @Test
     void leadingWitnessTransfersLeadershipBeforeStopping() {
         log.transfersSucceed = true;
-        log.voters.removeAll(List.of(B, C));
+        log.members = Members.ofVoters(List.of(FakeLog.LOCAL_ID));
         role.leadershipListener().onLeader(4);
         executor.advance(SHORT_DELAY);
         assertThat(log.transfers).as("there is no candidate").isEmpty();
-        log.voters.add(B);
+        log.members = Members.ofVoters(List.of(FakeLog.LOCAL_ID, B));
         log.onTransfer = to -> role.leadershipListener().onNotLeader(4);
         CompletableFuture<Void> stopped = role.stop().toCompletableFuture();
         executor.advance(Duration.ofSeconds(5));
