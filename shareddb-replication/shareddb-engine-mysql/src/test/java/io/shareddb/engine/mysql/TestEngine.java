@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A managed engine with a small configuration and helpers that run SQL on it. */
 public final class TestEngine implements AutoCloseable {
-    public static final Credentials CLIENT = new Credentials("root", "it's \\ sëcret");
+    public static final String PASSWORD = "it's \\ sëcret";
+    public static final Credentials CLIENT = new Credentials("root", PASSWORD);
 
     private final ManagedEngineConfig config;
     private final ManagedEngine process;
@@ -35,12 +36,16 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public static ManagedEngineConfig config(Path directory) {
+        return config(directory, freePort());
+    }
+
+    public static ManagedEngineConfig config(Path directory, int port) {
 
         return ManagedEngineConfig.of(
                         directory,
                         EngineUnderTest.CACHE,
                         EngineUnderTest.binaries(),
-                        freePort(),
+                        port,
                         CLIENT,
                         new TestConnections())
                 .withBufferPoolMegabytes(32)

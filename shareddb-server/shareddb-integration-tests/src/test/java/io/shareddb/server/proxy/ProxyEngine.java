@@ -1,11 +1,8 @@
 package io.shareddb.server.proxy;
 
-import com.mysql.cj.jdbc.MysqlDataSource;
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.mysql.EngineUnderTest;
-import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
-import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
@@ -18,35 +15,25 @@ import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** A real engine for proxy tests, which accepts writes without a Raft log. */
+/** A {@link TestEngine} for proxy tests, which accepts writes without a Raft log and records them in its binlog. */
 final class ProxyEngine implements AutoCloseable {
-    static final String PASSWORD = "it's \\ sëcret";
-    static final Credentials CLIENT = new Credentials("root", PASSWORD);
+    static final Credentials CLIENT = TestEngine.CLIENT;
+    static final String PASSWORD = TestEngine.PASSWORD;
 
+    private final TestEngine server;
     private final ManagedEngine process;
-    private final int port;
     private String version = "";
 
-    private ProxyEngine(ManagedEngine process, int port) {
-        this.process = process;
-        this.port = port;
+    private ProxyEngine(Path directory) {
+        this.server = new TestEngine(TestEngine.config(directory, FreePorts.allocate(1))
+                .withOptions(List.of("--local-infile=1", "--secure-file-priv=" + directory.toAbsolutePath())));
+        this.process = server.process();
     }
 
     static ProxyEngine started(Path directory) throws InterruptedException, SQLException {
-        int port = FreePorts.allocate(1);
-        ManagedEngine process = new ManagedEngine(ManagedEngineConfig.of(
-                        directory,
-                        EngineUnderTest.CACHE,
-                        EngineUnderTest.binaries(),
-                        port,
-                        CLIENT,
-                        ProxyEngine::connections)
-                .withBufferPoolMegabytes(32)
-                .withOptions(List.of("--local-infile=1", "--secure-file-priv=" + directory.toAbsolutePath())));
-        ProxyEngine engine = new ProxyEngine(process, port);
+        ProxyEngine engine = new ProxyEngine(directory);
         try {
-            process.start();
-            engine.enableWrites();
+            engine.start();
             engine.version = engine.queryValue("SELECT VERSION()");
             engine.execute("SET sql_log_bin=0", "CREATE DATABASE test");
             return engine;
@@ -57,13 +44,13 @@ final class ProxyEngine implements AutoCloseable {
     }
 
     int port() {
-        return port;
+        return server.port();
     }
 
     LocalEngine localEngine() {
         return new LocalEngine(
                 "127.0.0.1",
-                port,
+                port(),
                 process.access().socket(),
                 process.access().path(),
                 version,
@@ -77,7 +64,7 @@ final class ProxyEngine implements AutoCloseable {
 
     /** Opens a connection with the operator's account. */
     Connection connectAsOperator() throws SQLException {
-        return process.access().administration().getConnection();
+        return server.connectAsOperator();
     }
 
     /** Executes the statements with the operator's account. */
@@ -182,24 +169,8 @@ final class ProxyEngine implements AutoCloseable {
                 Optional.empty());
     }
 
-    private static DataSourceFactory.Connections connections(String host, int port, Credentials account) {
-        MysqlDataSource source = new MysqlDataSource();
-        source.setUrl("jdbc:mysql://" + host + ":" + port + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true");
-        source.setUser(account.user());
-        source.setPassword(account.password());
-        return new DataSourceFactory.Connections() {
-            @Override
-            public DataSource dataSource() {
-                return source;
-            }
-
-            @Override
-            public void close() {}
-        };
-    }
-
     @Override
     public void close() {
-        process.close();
+        server.close();
     }
 }
