@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.store.Backup;
-import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.DirectoryObjects;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
 import io.shareddb.api.admin.backup.store.TargetStore;
+import io.shareddb.api.admin.backup.store.TestCodecs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class BackupSchedulerTest {
     BackupSchedulerTest(@TempDir Path localDirectory, @TempDir Path targetDirectory) {
         this.targetDirectory = targetDirectory;
         this.local = new DirectoryStore("node1", localDirectory);
-        this.target = new TargetStore(new DirectoryObjects(targetDirectory, 0), new BackupCodec("key"), () -> {});
+        this.target = new TargetStore(new DirectoryObjects(targetDirectory, 0), TestCodecs.of("key"), () -> {});
     }
 
     @Test

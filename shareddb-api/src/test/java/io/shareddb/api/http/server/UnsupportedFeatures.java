@@ -5,8 +5,8 @@ import io.shareddb.api.admin.backup.BackupHost;
 import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
 import io.shareddb.api.admin.backup.BackupSchedule;
 import io.shareddb.api.admin.backup.store.Backup;
-import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
+import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.api.admin.check.SelfCheck;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.remote.NodeRequests;
@@ -109,7 +109,7 @@ final class UnsupportedFeatures implements AutoCloseable {
         public BackupSettings settings() {
             BackupSchedule never = new BackupSchedule(List.of(), false, 1, Duration.ofDays(1), 1);
             return new BackupSettings(
-                    scratchDirectory, new BackupCodec(""), Optional.empty(), Duration.ofSeconds(10), false, never);
+                    scratchDirectory, TestCodecs.of(""), Optional.empty(), Duration.ofSeconds(10), false, never);
         }
 
         @Override

@@ -68,18 +68,19 @@ public final class BackupCodec {
     /** The encoded string-to-key count: key derivation hashes 16 MB. */
     private static final int S2K_COUNT = 0xe0;
 
+    private final int s2kCount;
     private final byte[] signingSalt = new byte[SALT_BYTES];
     private final @Nullable DerivedOnce encryption;
     private final List<DerivedPerSalt> keys; // The current key is first.
 
-    /** Creates a codec. An empty {@code key} disables encryption. */
-    public BackupCodec(String key) {
-        this(key, "");
+    /** Creates a codec that also reads the files of {@code previousKey}. An empty {@code key} disables both keys. */
+    public BackupCodec(String key, String previousKey) {
+        this(key, previousKey, S2K_COUNT);
     }
 
-    /** Creates a codec that also reads the files of {@code previousKey}, unless either key is empty. */
-    public BackupCodec(String key, String previousKey) {
-        this.encryption = key.isEmpty() ? null : new DerivedOnce(key);
+    BackupCodec(String key, String previousKey, int s2kCount) {
+        this.s2kCount = s2kCount;
+        this.encryption = key.isEmpty() ? null : new DerivedOnce(key, s2kCount);
         this.keys = Stream.of(key, previousKey)
                 .takeWhile(text -> !text.isEmpty())
                 .map(DerivedPerSalt::new)
@@ -197,9 +198,9 @@ public final class BackupCodec {
                         .toList();
     }
 
-    private static byte[] sign(DerivedPerSalt passphrase, byte[] salt, String name, byte[] content) {
+    private byte[] sign(DerivedPerSalt passphrase, byte[] salt, String name, byte[] content) {
         try {
-            S2K derivation = new S2K(HashAlgorithmTags.SHA256, salt, S2K_COUNT);
+            S2K derivation = new S2K(HashAlgorithmTags.SHA256, salt, s2kCount);
             byte[] key = passphrase.makeKeyFromPassPhrase(SymmetricKeyAlgorithmTags.AES_256, derivation);
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
@@ -273,8 +274,8 @@ public final class BackupCodec {
     private static final class DerivedOnce extends BcPBEKeyEncryptionMethodGenerator {
         private byte @Nullable [] derived; // guarded by this
 
-        DerivedOnce(String passphrase) {
-            super(passphrase.toCharArray(), sha256(), S2K_COUNT);
+        DerivedOnce(String passphrase, int s2kCount) {
+            super(passphrase.toCharArray(), sha256(), s2kCount);
         }
 
         private static PGPDigestCalculator sha256() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TaskContext;
@@ -30,7 +31,7 @@ class ArchiveHazardsTest {
         target = new TargetFixture(directory);
         task = new TaskContext(target.newDirectory(), phase -> {});
         node = target.node("original");
-        node.codec = new BackupCodec("old");
+        node.codec = TestCodecs.of("old");
         node.restart();
         base = target.backUp(node);
         node.stepAfter(0);
@@ -100,8 +101,8 @@ class ArchiveHazardsTest {
     @Test
     void leaderWithTheRetiredKeyDoesNotLockOutTheCurrentKey() throws Exception {
         rotateKey();
-        restartWith(new BackupCodec("old"));
-        restartWith(new BackupCodec("new"));
+        restartWith(TestCodecs.of("old"));
+        restartWith(TestCodecs.of("new"));
 
         assertThat(node.problem()).isEmpty();
     }
@@ -174,10 +175,10 @@ class ArchiveHazardsTest {
     }
 
     private Backup rotateKey() throws Exception {
-        restartWith(new BackupCodec("new", "old"));
+        restartWith(TestCodecs.of("new", "old"));
         Backup backup = target.backUp(node);
         target.delete(base);
-        restartWith(new BackupCodec("new"));
+        restartWith(TestCodecs.of("new"));
         assertThat(node.problem()).isEmpty();
         return backup;
     }

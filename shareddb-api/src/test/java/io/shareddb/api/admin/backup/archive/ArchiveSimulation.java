@@ -7,6 +7,7 @@ import io.shareddb.api.admin.backup.archive.SimulatedHistory.Commit;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
+import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
@@ -59,10 +60,10 @@ final class ArchiveSimulation implements AutoCloseable {
     private static final int ROUND_SECONDS = 25;
     private static final int LISTING_SECONDS = 75;
     // The codecs are shared, because they derive their keys slowly.
-    private static final BackupCodec PLAIN = new BackupCodec("");
-    private static final BackupCodec OLD_KEY = new BackupCodec("old");
-    private static final BackupCodec BOTH_KEYS = new BackupCodec("new", "old");
-    private static final BackupCodec NEW_KEY = new BackupCodec("new");
+    private static final BackupCodec PLAIN = TestCodecs.of("");
+    private static final BackupCodec OLD_KEY = TestCodecs.of("old");
+    private static final BackupCodec BOTH_KEYS = TestCodecs.of("new", "old");
+    private static final BackupCodec NEW_KEY = TestCodecs.of("new");
 
     final StringBuilder trace = new StringBuilder();
     final SimulatedObjects objects = new SimulatedObjects();

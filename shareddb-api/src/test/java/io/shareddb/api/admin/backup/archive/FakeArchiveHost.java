@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup.archive;
 
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineKind;
@@ -28,7 +29,7 @@ final class FakeArchiveHost implements ArchiveHost {
     /** The argument of each successful call of {@link #startBaseBackup}. */
     final List<Instant> startedBackups = new ArrayList<>();
 
-    BackupCodec codec = new BackupCodec("");
+    BackupCodec codec = TestCodecs.of("");
     Membership membership;
     boolean leader = true;
     boolean backupRunning;

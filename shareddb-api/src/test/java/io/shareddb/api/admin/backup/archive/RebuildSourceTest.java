@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
@@ -28,7 +29,7 @@ class RebuildSourceTest {
     private final TargetFixture target;
     private final FakeArchiveHost node;
     private final Backup base;
-    private BackupCodec key = new BackupCodec("");
+    private BackupCodec key = TestCodecs.of("");
 
     RebuildSourceTest(@TempDir Path directory) throws Exception {
         target = new TargetFixture(directory);
@@ -194,24 +195,24 @@ class RebuildSourceTest {
     void keyIsRotatedWithoutAnUnprotectedMoment() throws Exception {
         target.unmount();
         Files.createDirectory(target.root);
-        restartWith(new BackupCodec("old"));
+        restartWith(TestCodecs.of("old"));
         target.backUp(node);
         assertRefused("latest", "BACKUP_KEY is needed");
 
-        key = new BackupCodec("new");
+        key = TestCodecs.of("new");
         restartWith(key);
         assertThat(node.problem()).contains("BACKUP_KEY is not the key");
         assertThatThrownBy(() -> node.continuous.target().delete(base)).hasMessageContaining("is not the key");
         assertRefused("latest", "BACKUP_KEY is not the key");
 
-        key = new BackupCodec("new", "old");
+        key = TestCodecs.of("new", "old");
         restartWith(key);
         assertThat(node.problem()).contains("with BACKUP_KEY alone");
         assertThat(rebuild("latest")).containsExactly("backup of 4", "log to a-6");
 
         target.backUp(node);
         node.commitAndArchive(1);
-        key = new BackupCodec("new");
+        key = TestCodecs.of("new");
         assertThat(node.status().fromSeq()).isEqualTo("6");
         assertThat(rebuild("latest")).containsExactly("backup of 6", "log to a-7");
         assertRefused("5", "BACKUP_KEY_PREVIOUS");

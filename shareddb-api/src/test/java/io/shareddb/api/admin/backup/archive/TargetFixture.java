@@ -4,6 +4,7 @@ import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.DirectoryObjects;
 import io.shareddb.api.admin.backup.store.TargetStore;
+import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RebuildPoint;
@@ -36,7 +37,7 @@ final class TargetFixture implements AutoCloseable {
     TargetFixture(Path directory) throws IOException {
         this.directory = directory;
         this.root = Files.createDirectory(directory.resolve("target"));
-        this.store = new ArchiveStore(new DirectoryObjects(root, 0), new BackupCodec(""));
+        this.store = new ArchiveStore(new DirectoryObjects(root, 0), TestCodecs.of(""));
     }
 
     /** Returns a store that bypasses the gate, as a write does that arrives late. */

@@ -12,6 +12,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.bouncycastle.bcpg.BCPGInputStream;
+import org.bouncycastle.bcpg.SymmetricKeyEncSessionPacket;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,16 +43,32 @@ class BackupCodecTest {
                 .isNotInstanceOf(DumpException.class);
     }
 
+    /** The expected key ID was computed with Python's hashlib and hmac modules, following RFC 4880. */
+    @Test
+    void productionKeysAreDerivedFrom16Megabytes() throws IOException {
+        BackupCodec codec = new BackupCodec("key", "");
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        try (OutputStream out = codec.encrypt(file)) {
+            out.write(SQL);
+        }
+
+        var packets = new BCPGInputStream(new ByteArrayInputStream(file.toByteArray()));
+        var sessionKey = (SymmetricKeyEncSessionPacket) packets.readPacket();
+        assertThat(sessionKey.getS2K().getIterationCount()).isEqualTo(16L << 20);
+        assertThat(read("key", file.toByteArray())).isEqualTo(SQL);
+        assertThat(codec.keyId("shop")).isEqualTo("ffa0d2de");
+    }
+
     private static byte[] write(String key) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
-        try (OutputStream out = BackupCodec.compress(new BackupCodec(key).encrypt(file))) {
+        try (OutputStream out = BackupCodec.compress(TestCodecs.of(key).encrypt(file))) {
             out.write(SQL);
         }
         return file.toByteArray();
     }
 
     private static byte[] read(String key, byte[] file) throws IOException {
-        try (InputStream in = new BackupCodec(key).decode(new ByteArrayInputStream(file))) {
+        try (InputStream in = TestCodecs.of(key).decode(new ByteArrayInputStream(file))) {
             return in.readAllBytes();
         }
     }

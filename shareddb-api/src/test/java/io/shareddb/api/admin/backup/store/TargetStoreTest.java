@@ -19,7 +19,7 @@ class TargetStoreTest {
 
     private static final String ID = "b-20261201-100000-abcd";
     private static final int CHUNK_BYTES = 2 << 20;
-    private static final BackupCodec CODEC = new BackupCodec("key");
+    private static final BackupCodec CODEC = TestCodecs.of("key");
 
     private final byte[] content = content();
     private final Backup backup = new Backup(
@@ -58,7 +58,7 @@ class TargetStoreTest {
 
     @Test
     void anotherNodeReadsTheBackupFromAnyOffset() throws IOException {
-        TargetStore other = open(new BackupCodec("key"));
+        TargetStore other = open(TestCodecs.of("key"));
         assertThat(other.inventory().complete()).containsExactly(backup);
         assertThat(other.read(backup, 7)).isEqualTo(Arrays.copyOfRange(content, 7, CHUNK_BYTES));
         ByteArrayOutputStream rest = new ByteArrayOutputStream();
@@ -71,8 +71,8 @@ class TargetStoreTest {
         Path manifest = directory.resolve(ID + ".json");
         Files.copy(manifest, directory.resolve("b-20261202-100000-abcd.json"));
         Files.writeString(manifest, Files.readString(manifest).replace("nightly", "edited"));
-        put(open(new BackupCodec("")), "b-20261203-100000-abcd.json", backup.toJson());
-        put(open(new BackupCodec("another key")), "b-20261204-100000-abcd.json", backup.toJson());
+        put(open(TestCodecs.of("")), "b-20261203-100000-abcd.json", backup.toJson());
+        put(open(TestCodecs.of("another key")), "b-20261204-100000-abcd.json", backup.toJson());
 
         assertThat(store.inventory().complete()).isEmpty();
         assertThat(store.inventory().problems()).hasSize(4);
@@ -106,7 +106,7 @@ class TargetStoreTest {
 
     @Test
     void rowsCannotImitateASignature() throws IOException {
-        TargetStore plain = open(new BackupCodec(""));
+        TargetStore plain = open(TestCodecs.of(""));
         byte[] excerpt = store.withSignature("1.log", new byte[10]);
         put(plain, "1.log", excerpt);
 
@@ -115,9 +115,9 @@ class TargetStoreTest {
 
     @Test
     void copyIsIntactOnlyWithTheHashOfItsManifest() throws IOException {
-        assertThat(open(new BackupCodec("new key", "key")).hasIntactCopy(backup, offset -> {}))
+        assertThat(open(TestCodecs.of("new key", "key")).hasIntactCopy(backup, offset -> {}))
                 .isTrue();
-        TargetStore plain = open(new BackupCodec(""));
+        TargetStore plain = open(TestCodecs.of(""));
         plain.update(backup);
         assertThat(plain.hasIntactCopy(backup, offset -> {})).isTrue();
         content[CHUNK_BYTES] ^= 1;
@@ -127,7 +127,7 @@ class TargetStoreTest {
 
     @Test
     void nodeWithoutTheKeyAsksForIt() {
-        assertThatThrownBy(() -> open(new BackupCodec("")).manifest(ID)).hasMessage("BACKUP_KEY is needed");
+        assertThatThrownBy(() -> open(TestCodecs.of("")).manifest(ID)).hasMessage("BACKUP_KEY is needed");
     }
 
     private void put(TargetStore writer, String key, byte[] object) throws IOException {
