@@ -9,13 +9,14 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class ClusterSecretTest {
+    private static final ClusterSecret SECRET = new ClusterSecret("geheim", "shop");
+
     @Test
     void eachPurposeHasItsOwnKeyThatAllNodesShare() {
-        ClusterSecret one = new ClusterSecret("geheim", "shop");
-        ClusterSecret two = new ClusterSecret("geheim", "shop");
-        assertThat(one.key(Purpose.PEER_LOGIN)).hasSize(32).isEqualTo(two.key(Purpose.PEER_LOGIN));
-        assertThat(one.key(Purpose.PEER_LOGIN)).isNotEqualTo(one.key(Purpose.NODE_AUTHORITY));
-        assertThat(one.key(Purpose.PEER_LOGIN))
+        ClusterSecret otherNode = new ClusterSecret("geheim", "shop");
+        assertThat(SECRET.key(Purpose.PEER_LOGIN)).hasSize(32).isEqualTo(otherNode.key(Purpose.PEER_LOGIN));
+        assertThat(SECRET.key(Purpose.PEER_LOGIN)).isNotEqualTo(SECRET.key(Purpose.NODE_AUTHORITY));
+        assertThat(SECRET.key(Purpose.PEER_LOGIN))
                 .isNotEqualTo(new ClusterSecret("geheiM", "shop").key(Purpose.PEER_LOGIN))
                 .isNotEqualTo(new ClusterSecret("geheim", "office").key(Purpose.PEER_LOGIN));
     }
@@ -23,13 +24,13 @@ class ClusterSecretTest {
     /** Pins the key derivation. If it changed, nodes of the same release could not authenticate each other. */
     @Test
     void keyIsDerivedWithScryptAndClusterName() {
-        assertThat(HexFormat.of().formatHex(new ClusterSecret("geheim", "shop").key(Purpose.NODE_AUTHORITY)))
+        assertThat(HexFormat.of().formatHex(SECRET.key(Purpose.NODE_AUTHORITY)))
                 .isEqualTo("88d5dd612fe4914f774a1f680ca482beb357c525eb38cd71a413b023cb8bd30b");
     }
 
     @Test
     void toStringHidesSecret() {
-        assertThat(new ClusterSecret("geheim", "shop").toString()).doesNotContain("geheim");
+        assertThat(SECRET.toString()).doesNotContain("geheim");
     }
 
     @Test

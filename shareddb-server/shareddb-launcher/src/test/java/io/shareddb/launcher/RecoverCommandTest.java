@@ -70,6 +70,10 @@ class RecoverCommandTest {
     private static final NodeId LOST_NODE = new NodeId("node3-00000000000c");
     private static final int CLOSED_PORT = 1; // No process listens on this port.
 
+    // Secrets in the form of a random key need no scrypt.
+    private static final String SECRET = "key:" + "a".repeat(64);
+    private static final String OTHER_SECRET = "key:" + "b".repeat(64);
+
     @TempDir
     Path clusterDirectory;
 
@@ -208,9 +212,9 @@ class RecoverCommandTest {
 
     @Test
     void secretStoredByUpIsUsedToContactPeers() throws IOException {
-        int port = startSecondNode("kept by up");
+        int port = startSecondNode(SECRET);
         stubPeerReport(createSurvivor(port), port);
-        writeUpCredentials("kept by up");
+        writeUpCredentials(SECRET);
 
         Outcome refused = recover("--yes");
 
@@ -223,7 +227,7 @@ class RecoverCommandTest {
     @Test
     void unreachableNodesAreTreatedAsLost() throws IOException {
         createSurvivor(CLOSED_PORT);
-        writeUpCredentials("kept by up");
+        writeUpCredentials(SECRET);
 
         Outcome recovered = recover("--yes");
 
@@ -233,9 +237,9 @@ class RecoverCommandTest {
 
     @Test
     void nodeThatRejectsTheRequestIsNotTreatedAsLost() throws IOException {
-        int port = startSecondNode("another one");
+        int port = startSecondNode(OTHER_SECRET);
         stubPeerReport(createSurvivor(port), port);
-        writeUpCredentials("kept by up");
+        writeUpCredentials(SECRET);
 
         Outcome preview = recover();
         Outcome refused = recover("--yes");
@@ -253,7 +257,7 @@ class RecoverCommandTest {
 
     @Test
     void missingDirectoryIsNotCreated() throws IOException {
-        writeUpCredentials("kept by up");
+        writeUpCredentials(SECRET);
 
         assertThat(recover("--yes").exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(nodeDirectory).doesNotExist();
@@ -261,10 +265,10 @@ class RecoverCommandTest {
 
     @Test
     void runningNodeWithMoreTransactionsPreventsTheRecovery() throws IOException {
-        int port = startSecondNode("kept by up");
+        int port = startSecondNode(SECRET);
         Membership membership = createSurvivor(port);
         stubPeerReport(membership, port, 7);
-        writeUpCredentials("kept by up");
+        writeUpCredentials(SECRET);
         NodeId self = membership.ids().get(0);
         try (Disk disk = DirectoryDisk.open(new NodeLayout(nodeDirectory).log())) { // The running node does not vote.
             TermStore.open(disk)
