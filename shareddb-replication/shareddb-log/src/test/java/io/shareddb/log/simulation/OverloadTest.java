@@ -16,6 +16,8 @@ class OverloadTest {
     /** The leader timeout, one heartbeat to notice it, and one split vote. */
     private static final Duration CALM_FAILOVER = Duration.ofMillis(850);
 
+    private static final int SEGMENT_BYTES = 64 << 10; // The simulated disk copies a segment at each sync.
+
     private final VirtualTime time = new VirtualTime();
     private final Random random = new Random(1);
     private final SimulatedNetwork network = new SimulatedNetwork(time, random);
@@ -23,7 +25,13 @@ class OverloadTest {
     private final List<NodeId> ids =
             Stream.of("n1", "n2", "n3").map(NodeId::new).toList();
     private final List<SimulatedNode> nodes = ids.stream()
-            .map(id -> new SimulatedNode(id, LogSettings.of("overload", id, ids), network, time, random, checker))
+            .map(id -> new SimulatedNode(
+                    id,
+                    LogSettings.of("overload", id, ids).withSegmentBytes(SEGMENT_BYTES),
+                    network,
+                    time,
+                    random,
+                    checker))
             .toList();
 
     @Test

@@ -21,6 +21,8 @@ class TransferTest {
     private static final int TRANSFERS = Depth.rounds("shareddb.transfers", 40, 250, 1_000);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private static final int SEGMENT_BYTES = 64 << 10; // The simulated disk copies a segment at each sync.
+
     private final VirtualTime time = new VirtualTime();
     private final Random random = new Random(1);
     private final SimulatedNetwork network = new SimulatedNetwork(time, random);
@@ -28,7 +30,13 @@ class TransferTest {
     private final List<NodeId> ids =
             Stream.of("n1", "n2", "n3").map(NodeId::new).toList();
     private final List<SimulatedNode> nodes = ids.stream()
-            .map(id -> new SimulatedNode(id, LogSettings.of("transfers", id, ids), network, time, random, checker))
+            .map(id -> new SimulatedNode(
+                    id,
+                    LogSettings.of("transfers", id, ids).withSegmentBytes(SEGMENT_BYTES),
+                    network,
+                    time,
+                    random,
+                    checker))
             .toList();
 
     /**
