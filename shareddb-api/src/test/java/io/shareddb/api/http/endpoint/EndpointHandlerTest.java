@@ -9,6 +9,7 @@ import io.shareddb.api.http.HttpServer;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -62,11 +63,12 @@ class EndpointHandlerTest {
         Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.address().getPort());
         socket.setSoTimeout(10_000);
-        OutputStream out = socket.getOutputStream();
+        OutputStream out = new BufferedOutputStream(socket.getOutputStream()); // The body arrives with the headers.
         out.write(
                 ("POST /v1/count HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + headers + "\r\n")
                         .getBytes(StandardCharsets.ISO_8859_1));
         out.write(new byte[bytes]);
+        out.flush();
         return socket;
     }
 
@@ -126,6 +128,8 @@ class EndpointHandlerTest {
 
     @Test
     void timedOutBodiesReleaseTheirMemory() throws Exception {
+        server.close();
+        start(Duration.ofMillis(30));
         for (int i = 0; i < 10; i++) {
             try (Socket slow = send("Content-Length: 1000000\r\n", 10)) {
                 assertThat(firstLine(slow)).isEmpty();

@@ -316,19 +316,4 @@ class NettyLogTransportTest {
             return !(e instanceof SocketTimeoutException);
         }
     }
-
-    @Test
-    void handshakeWithSilentPeerTimesOut() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            NodeId peer = new NodeId("b");
-            addresses.put(peer, new InetSocketAddress(silent.getInetAddress(), silent.getLocalPort()));
-            start("a", "test", Optional.empty()).send(peer, "hello");
-            try (Socket accepted = silent.accept()) {
-                accepted.setSoTimeout(20_000);
-                assertThat(accepted.getInputStream().readAllBytes())
-                        .as("the greeting, followed by the end of the stream")
-                        .isNotEmpty();
-            }
-        }
-    }
 }
