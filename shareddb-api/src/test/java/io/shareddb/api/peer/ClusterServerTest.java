@@ -44,6 +44,7 @@ import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.tls.NodeTls;
+import io.shareddb.testing.Depth;
 import io.shareddb.testing.LogCheck;
 import java.io.IOException;
 import java.io.InputStream;
@@ -490,8 +491,11 @@ class ClusterServerTest {
     @Test
     void severalThreadsCanWriteOneSnapshot() throws Exception {
         int threads = 4;
-        int chunks = 40;
-        byte[] chunk = new byte[256 << 10];
+        int chunks = Depth.rounds("shareddb.snapshot.chunks", 8, 40, 40);
+        byte[][] tables = new byte[threads][256 << 10];
+        for (int i = 0; i < threads; i++) {
+            new Random(i).nextBytes(tables[i]); // Random bytes do not compress.
+        }
         source = Optional.of((out, progress) -> {
             SnapshotWriter writer = new SnapshotWriter(out);
             List<CompletableFuture<Void>> writers = new ArrayList<>();
@@ -499,8 +503,7 @@ class ClusterServerTest {
                 int table = i;
                 writers.add(CompletableFuture.runAsync(
                         () -> {
-                            byte[] data = chunk.clone();
-                            new Random(table).nextBytes(data); // Random bytes do not compress.
+                            byte[] data = tables[table].clone();
                             for (int j = 0; j < chunks; j++) {
                                 write(writer, new SnapshotFrame.Rows(table, 1, ByteBuffer.wrap(data)));
                             }
@@ -516,9 +519,7 @@ class ClusterServerTest {
             SnapshotReader reader = new SnapshotReader(in);
             SnapshotFrame frame = reader.read();
             while (frame instanceof SnapshotFrame.Rows rowsFrame) {
-                byte[] expected = new byte[chunk.length];
-                new Random(rowsFrame.table()).nextBytes(expected);
-                assertThat(rowsFrame.values()).isEqualTo(ByteBuffer.wrap(expected));
+                assertThat(rowsFrame.values()).isEqualTo(ByteBuffer.wrap(tables[rowsFrame.table()]));
                 rows += rowsFrame.count();
                 frame = reader.read();
             }

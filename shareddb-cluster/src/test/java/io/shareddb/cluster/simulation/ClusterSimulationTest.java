@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag(Tags.RANDOM)
 class ClusterSimulationTest {
-    private static final long SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 30, 120, 20_000);
+    private static final long SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 12, 120, 20_000);
 
     private static final long SEED = Seed.of(1);
     private static final boolean TRACE = Boolean.getBoolean("shareddb.simulation.trace");

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.log.position.LogMark;
 import io.shareddb.log.position.TransactionId;
+import io.shareddb.testing.Depth;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -331,7 +332,8 @@ class LogHistoryTest {
         byte[] content = Files.readAllBytes(file);
         assertThat(content.length).isGreaterThan(500);
         HistoryFixture current = node;
-        for (int i = 0; i < content.length; i++) {
+        int step = Depth.current() == Depth.SHORT ? 13 : 1;
+        for (int i = 0; i < content.length; i += step) {
             Path files = directory.resolve("cut-" + i);
             Files.createDirectories(files);
             byte[] truncated = Arrays.copyOf(content, i);

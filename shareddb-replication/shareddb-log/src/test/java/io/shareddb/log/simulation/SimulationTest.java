@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag(Tags.RANDOM)
 class SimulationTest {
-    private static final long SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 500, 5_000, 100_000);
+    private static final long SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 100, 5_000, 100_000);
     private static final long SEED = Seed.of(1);
     private static final int MAX_FAILURES = 5;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.RANDOM)
 class ArchiveSimulationTest {
-    private static final int SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 60, 200, 10_000);
+    private static final int SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 15, 200, 10_000);
 
     @Test
     void everyClaimedMomentCanBeRebuilt(@TempDir Path directory) throws IOException {
