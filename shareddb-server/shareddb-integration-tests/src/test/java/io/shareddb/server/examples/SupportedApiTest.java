@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,20 +18,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Checks the packages that {@code docs/reference/java-api.md} names as supported against the compiled code. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SupportedApiTest {
     private static final int MAX_TYPES = 250;
     private static final Pattern LISTED_PACKAGE = Pattern.compile("(?m)^\\| `(io\\.shareddb\\.[a-z.]+)` \\|");
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/shareddb/testing/"))
-            .importPackages("io.shareddb");
 
+    private final Set<String> sampledPackages = ConcurrentHashMap.newKeySet();
     private final Set<String> packages;
+    private final JavaClasses classes;
     private final List<JavaClass> supported;
 
     SupportedApiTest() throws IOException {
@@ -39,14 +41,15 @@ class SupportedApiTest {
                 .results()
                 .map(match -> match.group(1))
                 .collect(Collectors.toSet());
-        supported = CLASSES.stream()
+        classes = new ClassFileImporter().withImportOption(this::isNeeded).importPackages("io.shareddb");
+        supported = classes.stream()
                 .filter(type -> packages.contains(type.getPackageName()) && isVisibleType(type))
                 .toList();
     }
 
     @Test
     void everyOtherPackageIsMarkedAsInternal() {
-        assertThat(CLASSES.stream()
+        assertThat(classes.stream()
                         .map(JavaClass::getPackage)
                         .filter(found -> !found.isAnnotatedWith("org.jetbrains.annotations.ApiStatus$Internal"))
                         .map(found -> found.getName())
@@ -71,6 +74,19 @@ class SupportedApiTest {
         }
 
         assertThat(leaks).isEmpty();
+    }
+
+    /** Selects the supported classes, every package's annotations, and one class of each other package. */
+    private boolean isNeeded(Location location) {
+        if (!ImportOption.Predefined.DO_NOT_INCLUDE_TESTS.includes(location)
+                || location.contains("-tests.jar")
+                || location.contains("/shareddb/testing/")) {
+            return false;
+        }
+        String uri = location.asURI().toString();
+        String name = uri.substring(uri.lastIndexOf("io/shareddb/"), uri.lastIndexOf('/'))
+                .replace('/', '.');
+        return packages.contains(name) || uri.endsWith("/package-info.class") || sampledPackages.add(name);
     }
 
     private static List<JavaType> signatureTypes(JavaClass type) {
