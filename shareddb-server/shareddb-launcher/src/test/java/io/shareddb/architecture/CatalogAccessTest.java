@@ -2,6 +2,7 @@ package io.shareddb.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +11,11 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ensures that only the package {@code catalog} of a family queries an engine for its schema objects. */
+@Tag(Tags.SLOW)
 class CatalogAccessTest {
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^ *(?:/?\\*|//).*");
 

@@ -10,15 +10,18 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.lang.ArchRule;
+import io.shareddb.testing.Tags;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the direction of dependencies, and confines each library to the packages that own it. */
+@Tag(Tags.SLOW)
 class DependencyDirectionTest {
     private static final String PROTOCOL = "io.shareddb.protocol..";
     private static final String LOG = "io.shareddb.log..";

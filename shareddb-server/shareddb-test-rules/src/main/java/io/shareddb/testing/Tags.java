@@ -5,6 +5,9 @@ public final class Tags {
     /** Runs in {@code mvn verify}, and needs only a JDK and Maven. */
     public static final String SMOKE = "smoke";
 
+    /** Marks a unit test that cannot be made fast. Runs in {@code .ci/run}, but not in {@code mvn verify}. */
+    public static final String SLOW = "slow";
+
     /** Uses a short leader timeout, which a busy machine can exceed. {@code .ci/run} runs no other test beside it. */
     public static final String FAULTS = "faults";
 

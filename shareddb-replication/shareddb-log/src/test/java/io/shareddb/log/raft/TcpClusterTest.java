@@ -8,6 +8,7 @@ import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -212,6 +214,7 @@ class TcpClusterTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void leaderWithoutQuorumStepsDownAndAppendOutcomeIsUnknown() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();
@@ -237,6 +240,7 @@ class TcpClusterTest {
      * election timeout.
      */
     @Test
+    @Tag(Tags.SLOW)
     void stalledDisksDoNotCauseFailover() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.segment.MemoryDisk.Tearing;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * operation and at every byte of every write. Each crash keeps none, some or all of the unsynced data. Recovery must
  * find all durable data, and nothing that was never written.
  */
+@Tag(Tags.SLOW)
 class CrashEverywhereTest {
     private static final List<NodeId> MEMBERS = List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
     private static final int SEGMENT_BYTES = 1024;

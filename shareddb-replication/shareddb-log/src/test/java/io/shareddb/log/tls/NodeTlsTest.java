@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -291,6 +293,7 @@ class NodeTlsTest {
 
     @ParameterizedTest
     @CsvSource({"EC, 521", "Ed25519, 255", "RSA, 2048"})
+    @Tag(Tags.SLOW)
     void externallyIssuedKeysOfDifferentTypesConnect(String algorithm, int bits) throws Exception {
         TestAuthority authority = new TestAuthority("Example CA", directory);
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);

@@ -19,6 +19,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.tls.PendingConnections;
 import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +37,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -263,6 +265,7 @@ class MultiplexerTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void newStreamsAvoidAStalledTunnel() throws Exception {
         serve("streams", tunnel -> {});
         Channel stalled = open().channel.parent();

@@ -17,6 +17,7 @@ import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +62,7 @@ class IndexedHistoryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void indexDoesNotChangeResults() throws Exception {
         for (int i = 1; i <= TRANSACTIONS; i++) {
             commit(insert(i % 1024 == 0 ? "r" : "t", i % 1000, 1), query("SAVEPOINT x"));
@@ -100,6 +103,7 @@ class IndexedHistoryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void endOfAHugeTransactionIsFound() throws Exception {
         ByteBuf events = Unpooled.buffer();
         for (int i = 0; i < 30; i++) {

@@ -8,8 +8,10 @@ import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.RefusalTableCheck;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import io.shareddb.testing.Tags;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -263,6 +265,7 @@ class MariaDbStatementPolicyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"DO SET ", "DO CREATE DEFINER "})
+    @Tag(Tags.SLOW)
     void textThatWouldTakeQuadraticTimeIsRefused(String words) {
         assertThat(refusalOf("/* binlog */ " + words.repeat(200_000))).isPresent();
     }

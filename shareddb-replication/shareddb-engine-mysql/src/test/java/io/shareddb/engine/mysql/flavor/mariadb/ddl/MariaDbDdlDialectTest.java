@@ -7,9 +7,11 @@ import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import io.shareddb.testing.Tags;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -206,6 +208,7 @@ class MariaDbDdlDialectTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void textsThatWouldGrowWithoutBoundAreRefused() {
         for (String sql : List.of(
                 "ALTER IGNORE TABLE t FORCE;".repeat(10_000),
