@@ -9,7 +9,6 @@ import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.server.endtoend.Layout;
 import java.io.IOException;
@@ -108,63 +107,7 @@ class PostgresProxyIT {
     }
 
     @Test
-    void followerAnswersBeginAndAnUnchangedEncodingBeforeTheEngine() throws IOException {
-        client.succeed("SET shareddb.early_begin = on");
-        for (String level : List.of("node", "strong")) {
-            client.succeed("SET shareddb.consistency = " + level);
-            for (String sql : List.of("SET NAMES 'utf8'", "BEGIN")) {
-                Processes.suspend(client.processId());
-                try {
-                    client.succeed(sql);
-                    client.send("INSERT INTO t VALUES (1)");
-                } finally {
-                    Processes.resume(client.processId());
-                }
-                assertThat(client.responses()).startsWith("INSERT 0 1");
-                client.succeed("ROLLBACK");
-            }
-        }
-        assertOnLeader("SELECT count(*) FROM t", "[2]");
-        client.message('q').string("BEGIN").end();
-        assertThat(client.responses()).containsExactly("FATAL 08P01");
-    }
-
-    @Test
-    void earlyAnswersEqualThoseOfTheEngine() throws IOException {
-        client.succeed("SET shareddb.early_begin = true");
-        try (WireClient direct = WireClient.open(cluster.leader(), database)) {
-            for (String sql : List.of(
-                    "begin work;",
-                    "Start Transaction ISOLATION LEVEL SERIALIZABLE, READ ONLY DEFERRABLE",
-                    "BEGIN TRANSACTION READ WRITE NOT DEFERRABLE, ISOLATION LEVEL READ UNCOMMITTED",
-                    "BEGIN, READ ONLY",
-                    "SET client_encoding='utf-8';",
-                    "SET NAMES 'latin1'",
-                    "SET NAMES 'utf8'")) {
-                assertThat(answersAround(sql, client)).as(sql).isEqualTo(answersAround(sql, direct));
-            }
-        }
-    }
-
-    private static List<List<String>> answersAround(String sql, WireClient session) throws IOException {
-        String settings = "SELECT setting, source FROM pg_settings WHERE name ~ '^(transaction_|client_enc)'";
-        return List.of(
-                session.query(sql),
-                session.query("COMMIT"),
-                session.query(sql),
-                session.query(sql),
-                session.query("COMMIT"),
-                session.query(sql),
-                session.parse("", settings).run("").sync(),
-                session.parse("", "COMMIT").run("").sync(),
-                session.query(sql),
-                session.run("").sync(),
-                session.query("ROLLBACK"));
-    }
-
-    @Test
-    void earlyBeginReachesTheEngineWithoutAFurtherStatement() throws IOException {
-        client.succeed("SET shareddb.early_begin = on");
+    void idleTransactionEndsAtItsTimeout() throws IOException {
         client.succeed("SET idle_in_transaction_session_timeout = 50", "BEGIN");
         assertThat(client.responses()).containsExactly("FATAL 25P03");
     }

@@ -232,15 +232,10 @@ class PostgresSessionFailoverIT {
                 open(follower, replay, "CREATE SEQUENCE s", "BEGIN", "INSERT INTO t SELECT nextval('s')");
         WireClient staging = open(follower, replay, "BEGIN", "TABLE t");
         WireClient expired = open(follower, replay, "BEGIN", "TABLE t", timeout + "1000");
-        WireClient beginning = open(follower, "SET shareddb.consistency = node", "SET shareddb.early_begin = on");
-        Processes.suspend(leader.operatorPid());
-        beginning.succeed("BEGIN");
-        beginning.send("INSERT INTO t VALUES (6)");
         leader.kill();
         leader.start();
         cluster.awaitReady();
 
-        assertThat(beginning.responses()).containsExactly("INSERT 0 1", "ready T");
         assertThat(locking.responses()).containsExactly("FATAL 57P01");
         assertThat(replayed.query("COMMIT; SHOW app.n")).contains("COMMIT", "[1]");
         assertThat(numbering.query("COMMIT")).containsExactly("ERROR 40001", "ready I");

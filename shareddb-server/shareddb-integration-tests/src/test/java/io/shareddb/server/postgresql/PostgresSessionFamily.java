@@ -125,8 +125,6 @@ final class PostgresSessionFamily implements SessionFamily {
                         USER,
                         "database",
                         databaseOf(sandbox),
-                        "shareddb.early_begin",
-                        sandbox.hashCode() % 2 == 0 ? "on" : "off",
                         "client_encoding",
                         "UTF8",
                         "search_path",

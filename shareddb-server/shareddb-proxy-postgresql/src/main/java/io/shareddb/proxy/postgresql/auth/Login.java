@@ -39,7 +39,6 @@ public record Login(String user, String database, Map<String, String> settings, 
     private static final String PEER_ROLE = ATTRIBUTE_PREFIX + "role";
     private static final String PEER_LOOKUP = ATTRIBUTE_PREFIX + "lookup";
     private static final String PEER_API = ATTRIBUTE_PREFIX + "for_api";
-    private static final String PEER_EARLY = ATTRIBUTE_PREFIX + "early_queries";
     private static final String REPLICATION = ATTRIBUTE_PREFIX + "replication";
     private static final String LOGICAL = "database";
     private static final int MAX_NAME_LENGTH = 63;
@@ -182,16 +181,10 @@ public record Login(String user, String database, Map<String, String> settings, 
         Map<String, String> parameters = forEngine();
         parameters.put("user", WireProtocol.PEER_USER);
         parameters.put(PEER_ROLE, user);
-        parameters.put(PEER_EARLY, "");
         if (api) {
             parameters.put(PEER_API, "");
         }
         return parameters;
-    }
-
-    /** Returns whether a peer wants to answer some queries before the leader does. Older versions do not. */
-    public boolean offersEarlyQueries() {
-        return attributes.containsKey(PEER_EARLY);
     }
 
     /** Returns whether a peer has forwarded this login for its management API. */

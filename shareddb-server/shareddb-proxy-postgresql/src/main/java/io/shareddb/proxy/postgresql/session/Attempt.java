@@ -147,10 +147,6 @@ final class Attempt {
                 return Outcome.RUNNING;
             }
             server.consume(frame);
-            if (backend.hasEarlyQuery()) {
-                session.onOtherMessage(backend, frame);
-                continue;
-            }
             if (frame.type() == BackendMessages.READY_FOR_QUERY) {
                 return onReady(TransactionStatus.read(frame.body()));
             }
@@ -273,7 +269,6 @@ final class Attempt {
     }
 
     private boolean onError(ErrorResponse error) {
-        batch.requireFailable();
         Expected request = oldest();
         ErrorResponse refusal = request.refusal();
         recorder.onFailed(

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +30,6 @@ final class Backend {
 
     /** The parameter in which a proxy tells a peer its {@link Leadership}. */
     static final String LEADERSHIP = "shareddb.leadership";
-
-    /** The parameter in which a proxy tells a peer that it accepts an {@link EarlyQuery}. */
-    static final String EARLY_QUERIES = "shareddb.early_queries";
-
-    /** The message type of such a query, which only a peer may send. */
-    static final byte EARLY_QUERY_TYPE = 'q';
 
     private static final int MAX_RESULT_BYTES = 128 << 10;
     private static final int ROW_BYTES = 200;
@@ -49,8 +42,6 @@ final class Backend {
     private final Connector.Connected connection;
     private final Map<String, Optional<Prepared>> prepared = new HashMap<>(); // Empty for a placeholder.
     private final long id;
-    private Early early;
-    private CompletableFuture<Boolean> earlyOutcome = CompletableFuture.completedFuture(true);
     private TransactionStatus status = TransactionStatus.IDLE;
     private Commits commits = Commits.UNCHECKED;
     private long confirmedBytes;
@@ -81,15 +72,6 @@ final class Backend {
         ASYNCHRONOUS
     }
 
-    /** The progress of the connection's one {@link EarlyQuery}. */
-    private enum Early {
-        UNSUPPORTED,
-        NONE,
-        SENT,
-        /** The session waits for the response. */
-        AWAITED
-    }
-
     /** A query of the proxy itself, whose response the client does not see. */
     private static final class Query {
         private final Consumer<Optional<List<List<String>>>> action;
@@ -111,7 +93,6 @@ final class Backend {
                         .map(Leadership::ofParameter)
                 : leadership;
         this.kind = kind;
-        this.early = connection.parameters().remove(EARLY_QUERIES) == null ? Early.UNSUPPORTED : Early.NONE;
         this.openedIn = openedIn;
         this.connection = connection;
         String sessionId = connection.parameters().remove(SESSION_ID);
@@ -284,39 +265,7 @@ final class Backend {
     }
 
     boolean isQuerying() {
-        return query != null || early == Early.AWAITED;
-    }
-
-    boolean acceptsEarlyQuery() {
-        return early == Early.NONE;
-    }
-
-    void sendEarly(String sql) {
-        early = Early.SENT;
-        earlyOutcome = new CompletableFuture<>();
-        onClosed("");
-        MessageWriter.begin(link().output(), EARLY_QUERY_TYPE).string(sql).end();
-    }
-
-    /** Returns whether the next responses belong to an {@link EarlyQuery}. */
-    boolean hasEarlyQuery() {
-        return early == Early.SENT || early == Early.AWAITED;
-    }
-
-    /** Makes the session wait for the early query, as for a query of the proxy. */
-    void awaitEarlyQuery() {
-        early = Early.AWAITED;
-    }
-
-    void onEarlyQueryConfirmed(TransactionStatus reported) {
-        early = Early.NONE;
-        status = reported;
-        earlyOutcome.complete(true);
-    }
-
-    /** Completes with true once no early query is unconfirmed, or with false if the backend closes first. */
-    CompletableFuture<Boolean> earlyOutcome() {
-        return earlyOutcome;
+        return query != null;
     }
 
     /** Handles a message that answers no request of the client. */
@@ -356,7 +305,6 @@ final class Backend {
     }
 
     void close() {
-        earlyOutcome.complete(false);
         query = null;
         link().close();
     }

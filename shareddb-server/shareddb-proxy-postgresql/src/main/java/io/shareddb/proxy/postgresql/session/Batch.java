@@ -7,7 +7,6 @@ import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.proxy.continuity.AnswerDigest;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.postgresql.link.FatalException;
-import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
@@ -40,7 +39,6 @@ final class Batch {
     private boolean mayOpenBlock;
     private boolean replacesUnnamed;
     private boolean hasSimpleRequest;
-    private boolean early;
     private @Nullable ErrorResponse failure;
 
     /** The requests of a batch that has ended, for a journal. */
@@ -124,30 +122,6 @@ final class Batch {
         }
     }
 
-    /** Returns whether the batch is one {@code Query}, of which the statement's text shows every byte. */
-    boolean isShortQuery() {
-        return !extended
-                && executes
-                && statements.size() == 1
-                && gathered.get(0).bodyBytes() == statements.get(0).text().length() + 1;
-    }
-
-    /** Returns whether a peer has already reported the success of this batch, which is an {@link EarlyQuery}. */
-    boolean isEarly() {
-        return early;
-    }
-
-    /**
-     * Called before an error is reported.
-     *
-     * @throws FatalException if the batch is early, so that the peer's next batch does not run without it
-     */
-    void requireFailable() {
-        if (early) {
-            throw new FatalException(ProxyErrors.NOT_LEADER);
-        }
-    }
-
     boolean isEmpty() {
         return gathered.isEmpty();
     }
@@ -194,7 +168,6 @@ final class Batch {
             Prepared prepared = session.state().prepared(name);
             statement = prepared == null ? null : prepared.sql();
         }
-        early |= reader.isEarly();
         mayOpenBlock |= statement != null && statement.has(Effect.LEAVES_BLOCK_OPEN);
         replacesUnnamed |= request.type() == FrontendMessages.QUERY
                 || (request.type() == FrontendMessages.PARSE && "".equals(name));

@@ -69,11 +69,6 @@ final class Continuity {
                 && batch.statements().stream().allMatch(Classifier::startsWithDataVerb);
     }
 
-    /** Returns whether the batch may follow an unconfirmed {@link EarlyQuery}, with which it may have to run again. */
-    boolean mayFollowEarlyQuery() {
-        return batch.isComplete() && batch.isRepeatable() && !batch.effects().hasAny(UNWRAPPABLE);
-    }
-
     /** Called before the batch is sent. Returns the destination of its responses. */
     Answer onSending(Backend backend, boolean wrapped) {
         if (!state.inTransaction()) {
@@ -108,17 +103,17 @@ final class Continuity {
     /**
      * Called when the client has the whole answer.
      *
-     * @param answer the answer, or null if no engine would repeat it
+     * @param answered the attempt whose engine has given the answer, or null if the proxy has
      */
-    void onReady(@Nullable Answer answer, Effects effects, TransactionStatus status) {
-        if (answer == null
+    void onReady(@Nullable Attempt answered, TransactionStatus status) {
+        if (answered == null
                 || status == TransactionStatus.IDLE
-                || effects.hasAny(ENDING)
-                || effects.has(Effect.CONFIGURES_PROXY)
+                || answered.effects().hasAny(ENDING)
+                || answered.effects().has(Effect.CONFIGURES_PROXY)
                 || state.transactionEffects().hasAny(UNREPEATABLE)) {
             journal.abandon(Obstacle.NOT_REPEATABLE);
         } else if (journal.isComplete()) {
-            batch.addToJournal(answer.digest(status));
+            batch.addToJournal(answered.answer().digest(status));
         }
         if (!journal.isComplete()) {
             state.markPrepared(false);
@@ -156,7 +151,7 @@ final class Continuity {
             return Obstacle.STATE_LOST;
         }
         boolean rollsBack = batch.endsBlock() && !batch.has(Effect.COMMITS);
-        if ((reads && !committing) || rollsBack || state.isBeginUnconfirmed()) {
+        if ((reads && !committing) || rollsBack) {
             return null;
         }
         // An aborted transaction is not replayed, so ROLLBACK TO would find no savepoint.

@@ -206,7 +206,7 @@ final class Dispatch implements Router.RoutingContext {
         } else if (!backend.isRestored()) {
             backend.query(
                     Role.CURRENT_IDENTITY + ";" + session.state().restoreScript(), rows -> onRestored(backend, rows));
-        } else if (session.state().inConfirmedTransaction() && !session.awaitsReplay()) {
+        } else if (session.state().inTransaction() && !session.awaitsReplay()) {
             session.state().parametersAfterRollback().forEach(session::sendParameter);
             backend.query(ABORTED_TRANSACTION, rows -> {});
         } else if (backend.kind() == Backend.Kind.PRIMARY && backend.commits() == Backend.Commits.UNCHECKED) {

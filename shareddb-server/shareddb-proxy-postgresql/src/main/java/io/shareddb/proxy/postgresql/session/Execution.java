@@ -34,7 +34,6 @@ final class Execution {
     private final StatementRecorder recorder;
     private final Continuity continuity;
     private final boolean wasPinned;
-    private final boolean startsFree; // No earlier statement is part of the batch's transaction.
     private Phase phase = Phase.WAITING;
     private @Nullable Attempt attempt;
     private @Nullable Replay replay;
@@ -70,7 +69,6 @@ final class Execution {
         this.dispatch = new Dispatch(session, batch);
         this.recorder = new StatementRecorder(session);
         this.continuity = new Continuity(session, batch);
-        this.startsFree = !state.inConfirmedTransaction();
         this.wasPinned = state.isPinned() && !state.inTransaction();
     }
 
@@ -162,8 +160,7 @@ final class Execution {
         } else if (state.isRollbackUnreported() && !session.awaitsReplay()) {
             countRollback(session.journal().obstacle());
             failure = ProxyErrors.ROLLED_BACK;
-        } else if (canceled
-                && (!state.inTransaction() || (startsFree && session.backend() == null) || session.awaitsReplay())) {
+        } else if (canceled && (!state.inTransaction() || session.awaitsReplay())) {
             failure = ProxyErrors.CANCELED;
         }
         if (failure != null) {
@@ -180,43 +177,16 @@ final class Execution {
             return;
         }
         dispatch.stop();
-        EarlyQuery early = EarlyQuery.of(session, batch, backend);
         if (replayDue || session.awaitsReplay()) {
             replayDue = false;
             replay = new Replay(session, batch, backend);
             phase = Phase.REPLAYING;
-        } else if (backend.hasEarlyQuery() && (canceled || !continuity.mayFollowEarlyQuery())) {
-            backend.awaitEarlyQuery();
-        } else if (state.isBeginUnconfirmed() && !backend.hasEarlyQuery()) {
-            session.repeatBegin(backend);
-        } else if (canceled && startsFree && !batch.endsBlock()) {
-            backend.query("SELECT 'the statement was canceled'::integer", rows -> {}); // Aborts the new block.
-            fail(ProxyErrors.CANCELED);
-        } else if (early != null) {
-            answerEarly(backend, early);
         } else if (continuity.needsBlock(backend)) {
             backend.query("BEGIN", rows -> {});
             phase = Phase.BEGINNING;
         } else {
             send(backend, false);
         }
-    }
-
-    private void answerEarly(Backend backend, EarlyQuery query) {
-        Answer answer = continuity.onSending(backend, false);
-        session.onAttempt(backend);
-        recorder.onAttempt(backend);
-        backend.sendEarly(query.sql().text());
-        state.setPrepared("", null);
-        if (query.begins()) {
-            state.unconfirmedBegin(query.sql().text());
-        } else {
-            state.onSnapshot(state.snapshot().with(EarlyQuery.ENCODING, EarlyQuery.UTF8));
-        }
-        answer.write(query.completion());
-        recorder.onCompleted(query.sql(), query.tag(), true);
-        reportOrigin(false);
-        sendReady(answer, query.begins() ? TransactionStatus.IN_TRANSACTION : TransactionStatus.IDLE, 0);
     }
 
     private void send(Backend backend, boolean inOwnBlock) {
@@ -240,7 +210,6 @@ final class Execution {
         if (current.obstacle() == null) {
             state.onRollbackReported();
             if (session.journal().isComplete()) {
-                state.unconfirmedBegin(null); // The journal starts with it.
                 session.node().metrics().failovers().recordReplayed();
             }
             phase = Phase.WAITING;
@@ -297,10 +266,6 @@ final class Execution {
     }
 
     private void fail(ErrorResponse error) {
-        batch.requireFailable();
-        if (state.isBeginUnconfirmed()) {
-            state.onTransactionLost();
-        }
         recorder.onFailed(statement());
         error.write(session.client().output());
         batch.onFailed(error);
@@ -334,7 +299,7 @@ final class Execution {
         if (session.isPeer()) {
             identifyTransaction(current);
         }
-        if (backend.status() == TransactionStatus.IDLE && state.needsSnapshot() && !batch.isEarly()) {
+        if (backend.status() == TransactionStatus.IDLE && state.needsSnapshot()) {
             takeSnapshot(current);
         }
     }
@@ -343,7 +308,7 @@ final class Execution {
     private void takeSnapshot(Attempt current) {
         if (!current.reportedState().isEmpty()) {
             state.onSnapshot(StateSnapshot.of(current.reportedState()));
-        } else if (!session.isPeer() || (session.login().offersEarlyQueries() && state.isListable())) {
+        } else if (!session.isPeer() || state.isListable()) {
             current.backend().query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf)
                     .ifPresent(text -> {
                         state.onSnapshot(StateSnapshot.of(text));
@@ -394,7 +359,7 @@ final class Execution {
             sendReadyAfterOwnError(
                     backend.status() != TransactionStatus.IDLE, current.guard().waitNanos());
         } else {
-            sendReady(current.answer(), backend.status(), current.guard().waitNanos());
+            sendReady(current, backend.status(), current.guard().waitNanos());
         }
         if (!backend.link().isOpen() && state.inTransaction()) {
             state.onTransactionLost();
@@ -436,9 +401,9 @@ final class Execution {
                 commitWaitNanos);
     }
 
-    private void sendReady(@Nullable Answer answer, TransactionStatus status, long commitWaitNanos) {
-        continuity.onReady(answer, attempt == null ? batch.effects() : attempt.effects(), status);
-        if (answer == null && session.backend() == null) {
+    private void sendReady(@Nullable Attempt answered, TransactionStatus status, long commitWaitNanos) {
+        continuity.onReady(answered, status);
+        if (answered == null && session.backend() == null) {
             state.parametersAfterRollback().forEach(session::sendParameter);
         }
         status.write(session.client().output());
@@ -454,15 +419,13 @@ final class Execution {
 
     private void onLost(Attempt lost) {
         ErrorResponse farewell = lost.farewell();
-        // The leader starts a batch only after it has confirmed the early query before it.
-        boolean executed = farewell == null
-                || !(ProxyErrors.NOT_LEADER.equals(farewell) || lost.backend().hasEarlyQuery());
+        boolean executed = !ProxyErrors.NOT_LEADER.equals(farewell);
         // An engine that ends without a word may have crashed because of this batch.
         boolean silent = farewell == null && !lost.guard().wasInterrupted();
         boolean crashed = lost.backend().kind() == Backend.Kind.PEER
                 ? ProxyErrors.ENGINE_CRASHED.equals(farewell)
                 : silent && !lost.backend().link().isClosed();
-        boolean suspect = executed && crashed && lost.effects().has(Effect.READS);
+        boolean suspect = crashed && lost.effects().has(Effect.READS);
         if (suspect) {
             recordCrash(lost);
         }
@@ -484,8 +447,7 @@ final class Execution {
                 && !wrapped
                 && (lost.guard().mayCommit() || lost.guard().mayCommitUnseen());
         boolean orderly = !suspect && !(silent && lost.effects().has(Effect.READS));
-        boolean undoable =
-                executed ? lost.isUndoable() && !lost.effects().has(Effect.ESCAPES) : !state.inConfirmedTransaction();
+        boolean undoable = executed ? lost.isUndoable() && !lost.effects().has(Effect.ESCAPES) : !state.inTransaction();
         if (orderly && !mayHaveCommitted && !wrapped && undoable && batch.isRepeatable()) {
             if (executed) {
                 undoAttempt.run();
@@ -535,7 +497,7 @@ final class Execution {
                 }
                 sendReady(null, TransactionStatus.IDLE, 0);
             }
-            case REPEAT -> retry(!state.inConfirmedTransaction() && mayHaveRunCode(lost));
+            case REPEAT -> retry(!state.inTransaction() && mayHaveRunCode(lost));
             case REPORT_ROLLBACK -> failLost(lost, ProxyCounter.ROLLBACKS, ProxyErrors.ROLLED_BACK);
             case REPORT_UNKNOWN -> {
                 if ((state.inTransaction() && !batch.endsBlock()) || batch.mayOpenBlock()) {

@@ -14,6 +14,7 @@ import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Frame;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
@@ -24,7 +25,6 @@ import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SessionActivity;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -144,8 +144,7 @@ public final class ProxySession {
             return false;
         }
         if (!nextBatch.gather()) {
-            boolean due = reconnectDue || state.isBeginUnconfirmed();
-            return (opening != null || (due && session.backend() == null)) && open();
+            return (opening != null || (reconnectDue && session.backend() == null)) && open();
         }
         stopOpening();
         phaseStartNanos = System.nanoTime();
@@ -169,10 +168,6 @@ public final class ProxySession {
         }
         if (backend != null && !session.isGreeted()) {
             session.greet(backend);
-        } else if (backend != null && state.isBeginUnconfirmed()) {
-            session.repeatBegin(backend);
-        } else if (failure != null && state.isBeginUnconfirmed()) {
-            state.onTransactionLost();
         }
         return true;
     }
@@ -196,10 +191,15 @@ public final class ProxySession {
                 return;
             }
             link.consume(frame);
-            if (frame.type() == BackendMessages.ERROR_RESPONSE && frame.error().isFatal()) {
+            if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE) {
+                session.forwardNotification(backend, frame);
+            } else if (frame.type() == LeaderReport.TYPE) {
+                session.readReport(backend, frame);
+            } else if (frame.type() == BackendMessages.ERROR_RESPONSE
+                    && frame.error().isFatal()) {
                 onFarewell(backend, frame.error());
             } else {
-                session.onOtherMessage(backend, frame);
+                backend.onInternalResponse(frame);
             }
         }
         if (!link.isOpen()) {
@@ -283,19 +283,12 @@ public final class ProxySession {
             Backend backend = running.backend();
             running.guard().onInterrupt();
             cancellation = backend.kind() == Backend.Kind.PEER
-                    ? cancelOnLeader(backend)
+                    ? session.node()
+                            .connector()
+                            .cancel(session.loop(), backend.link().channel().remoteAddress(), backend.key())
                     : session.node().engine().cancel(backend.key().processId());
         }
         return cancellation.whenComplete((signaled, failure) -> session.pump().runLater());
-    }
-
-    /** Sends the request once it can no longer hit an early query instead of the batch. */
-    private CompletableFuture<Boolean> cancelOnLeader(Backend leader) {
-        SocketAddress address = leader.link().channel().remoteAddress();
-        return leader.earlyOutcome()
-                .thenCompose(confirmed -> confirmed
-                        ? session.node().connector().cancel(session.loop(), address, leader.key())
-                        : CompletableFuture.completedFuture(false));
     }
 
     /** Ends the session after its current batch. */

@@ -23,7 +23,6 @@ final class RequestReader {
     private byte type; // of the last message
     private @Nullable ByteBuf partial; // on the heap
     private boolean awaitingMemory;
-    private boolean early;
 
     RequestReader(Session session) {
         this.session = session;
@@ -33,11 +32,6 @@ final class RequestReader {
     /** Returns whether the client has sent only a part of a message for which memory is reserved. */
     boolean isBuffering() {
         return partial != null;
-    }
-
-    /** Returns whether the last request is a peer's {@link EarlyQuery}. */
-    boolean isEarly() {
-        return early;
     }
 
     /** Releases the reservation of the last request. */
@@ -61,8 +55,7 @@ final class RequestReader {
         if (frame == null) {
             return null;
         }
-        early = frame.type() == Backend.EARLY_QUERY_TYPE && session.isPeer();
-        type = early ? FrontendMessages.QUERY : frame.type();
+        type = frame.type();
         long maxBytes = maxBodyBytes(frame);
         if (frame.bodyBytes() > maxBytes) {
             client.consume(frame);
@@ -85,7 +78,7 @@ final class RequestReader {
 
     private long maxBodyBytes(Frame frame) {
         long configured = session.node().config().limits().maxPayloadBytes();
-        return switch (type) {
+        return switch (frame.type()) {
             case FrontendMessages.QUERY, FrontendMessages.PARSE ->
                 Math.min(configured, session.node().memory().commands().maxBytes());
             case FrontendMessages.BIND, FrontendMessages.FUNCTION_CALL -> configured;

@@ -1,9 +1,7 @@
 package io.shareddb.proxy.postgresql.session;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.Objects.requireNonNull;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.postgresql.server.PostgresServer;
@@ -92,9 +90,6 @@ final class Session {
             sendParameter(Backend.SESSION_ID, Long.toString(id));
             Leadership.of(node.host())
                     .ifPresent(leadership -> sendParameter(Backend.LEADERSHIP, leadership.toParameter()));
-            if (login().offersEarlyQueries()) {
-                sendParameter(Backend.EARLY_QUERIES, "on");
-            }
         }
         var own = new StartupPacket.CancelRequest(
                 first.key().processId(), node.random().nextInt());
@@ -240,38 +235,6 @@ final class Session {
     /** Returns a sequence number that covers everything that this session has written, or has read on the leader. */
     long seenSeq() {
         return seenSeq;
-    }
-
-    /** Handles a message that belongs to no running batch, and is not a fatal error. */
-    void onOtherMessage(Backend source, Frame frame) {
-        if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE) {
-            forwardNotification(source, frame);
-        } else if (frame.type() == LeaderReport.TYPE) {
-            readReport(source, frame);
-        } else if (!source.hasEarlyQuery()) {
-            source.onInternalResponse(frame);
-        } else if (frame.type() == BackendMessages.READY_FOR_QUERY) {
-            source.onEarlyQueryConfirmed(TransactionStatus.read(frame.body()));
-            state.unconfirmedBegin(null);
-        } else if (frame.type() == BackendMessages.PARAMETER_STATUS && frame.isWhole()) {
-            ByteBuf body = frame.body();
-            sendParameter(Fields.string(body, ISO_8859_1), Fields.string(body, ISO_8859_1));
-        } else if (frame.type() == BackendMessages.NOTICE_RESPONSE && frame.isWhole()) {
-            frame.write(client.output());
-        }
-    }
-
-    /** Opens the block of an unconfirmed {@code BEGIN} on a new backend. The session waits for the result. */
-    void repeatBegin(Backend next) {
-        onAttempt(next);
-        next.query(requireNonNull(state.unconfirmedBegin()), rows -> {
-            if (next.status() == TransactionStatus.IN_TRANSACTION) {
-                state.unconfirmedBegin(null);
-            } else {
-                state.onTransactionLost();
-                next.link().close();
-            }
-        });
     }
 
     /** Handles a {@link LeaderReport} from {@code source}, and returns its effects. */

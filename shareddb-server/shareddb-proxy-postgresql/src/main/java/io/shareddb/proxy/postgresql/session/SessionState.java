@@ -35,7 +35,6 @@ final class SessionState {
     private Effects transactionEffects = Effects.NONE;
     private Effects deferredEffects = Effects.NONE;
     private boolean rollbackUnreported;
-    private @Nullable String unconfirmedBegin;
     private @Nullable Map<String, Optional<Prepared>> markedStatements; // The former values of those that changed.
 
     /** The relation of the snapshot to the real state, from best to worst. */
@@ -62,12 +61,6 @@ final class SessionState {
         if (previous != null && !name.startsWith("shareddb.")) {
             parametersBeforeTransaction.putIfAbsent(name, previous);
         }
-    }
-
-    /** Returns the value that the client was last sent, or null. */
-    @Nullable
-    String parameter(String name) {
-        return parameters.get(name);
     }
 
     /** Returns the reported parameters that a rollback changes, with their values after it. */
@@ -108,28 +101,7 @@ final class SessionState {
         rollbackUnreported = false;
     }
 
-    /** Returns whether the client is in a transaction block that no engine is known to have opened. */
-    boolean isBeginUnconfirmed() {
-        return unconfirmedBegin != null;
-    }
-
-    /** Returns the text of the {@link EarlyQuery} that opens that block, or null. */
-    @Nullable
-    String unconfirmedBegin() {
-        return unconfirmedBegin;
-    }
-
-    void unconfirmedBegin(@Nullable String sql) {
-        unconfirmedBegin = sql;
-    }
-
-    /** Returns whether the client has a transaction that ends with its backend. */
-    boolean inConfirmedTransaction() {
-        return inTransaction() && !isBeginUnconfirmed();
-    }
-
     void onTransactionLost() {
-        unconfirmedBegin = null;
         rollbackUnreported |= status == TransactionStatus.IN_TRANSACTION;
         if (beganWithSnapshot && knowledge == Knowledge.OUTDATED && !transactionEffects.hasAny(LASTING)) {
             knowledge = Knowledge.CURRENT;

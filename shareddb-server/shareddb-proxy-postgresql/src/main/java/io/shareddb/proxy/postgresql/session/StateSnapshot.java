@@ -59,13 +59,6 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<St
         return snapshot;
     }
 
-    /** Returns a copy with an assignment that needs no privilege. */
-    StateSnapshot with(String name, String value) {
-        Map<String, String> all = new LinkedHashMap<>(settings);
-        all.put(name, value);
-        return new StateSnapshot(all, channels, pins);
-    }
-
     /** Returns the statements that define {@code customSettings}, and then assign these settings and channels. */
     String restoreScript(Collection<String> customSettings) {
         StringBuilder script = new StringBuilder();

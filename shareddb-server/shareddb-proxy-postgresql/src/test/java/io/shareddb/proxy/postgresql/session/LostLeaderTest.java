@@ -35,11 +35,9 @@ import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -405,7 +403,7 @@ class LostLeaderTest {
 
     @Test
     void leaderTellsItsPeerThatTheLostEngineMayHaveCommitted() {
-        Execution execution = executeForPeer(FrontendMessages.QUERY, "COMMIT");
+        Execution execution = executeForPeer("COMMIT");
 
         loseLeader();
 
@@ -518,7 +516,7 @@ class LostLeaderTest {
     @Test
     void leaderTellsItsPeerThatAQueryMayHaveCrashedTheEngine() {
         node.catalogs().close(); // The catalog is unknown at once, without another thread.
-        Execution execution = executeForPeer(FrontendMessages.QUERY, "SELECT * FROM t");
+        Execution execution = executeForPeer("SELECT * FROM t");
 
         loseLeader();
 
@@ -558,120 +556,6 @@ class LostLeaderTest {
         assertThat(read(leader()).get(0)).contains("'61'", "'62'");
     }
 
-    @Test
-    void beginWaitsForTheEngineByDefault() {
-        loseLeader();
-        send("BEGIN");
-        reportParameter(Backend.EARLY_QUERIES, "on");
-        acceptConnection();
-
-        assertThat(read(leader())).endsWith("BEGIN");
-        assertThat(read(client)).isEmpty();
-    }
-
-    @Test
-    void confirmedEarlyBeginIsLostLikeAnyOther() {
-        beginEarly();
-        send(INSERT);
-        assertThat(read(leader())).containsExactly(INSERT);
-        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
-        complete("INSERT 0 1", TransactionStatus.IN_TRANSACTION);
-        loseLeader();
-        send("COMMIT");
-
-        assertThat(read(client)).containsExactly("INSERT 0 1", "IN_TRANSACTION", "ERROR 40001", "IDLE");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
-    void unconfirmedBeginRunsAgainBeforeItsStatement(boolean refused, boolean replay) {
-        config = config.withTransactionReplay(replay);
-        beginEarly();
-        send(INSERT);
-        if (refused) {
-            respond(ProxyErrors.NOT_LEADER.write(Unpooled.buffer()));
-        } else {
-            loseLeader();
-        }
-        awaitRetry();
-        acceptConnection();
-        if (!refused) {
-            complete("SELECT 0", TransactionStatus.IDLE); // The engine finds no obstacle.
-        }
-        assertThat(read(leader())).endsWith("BEGIN");
-        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
-        assertThat(read(leader())).containsExactly(INSERT);
-        complete("INSERT 0 1", TransactionStatus.IN_TRANSACTION);
-
-        assertThat(read(client)).containsExactly("INSERT 0 1", "IN_TRANSACTION");
-    }
-
-    @Test
-    void idleSessionRepeatsItsBeginAndReportsASecondFailure() {
-        beginEarly();
-        loseLeader();
-        acceptConnection();
-        assertThat(read(leader())).endsWith("BEGIN");
-        respond(TransactionStatus.IDLE.write(ProxyErrors.CANCELED.write(Unpooled.buffer())));
-        send(INSERT);
-
-        assertThat(read(client)).containsExactly("ERROR 40001", "FAILED");
-    }
-
-    @Test
-    void commitWaitsForAnEarlyBeginAndCanBeCanceledMeanwhile() {
-        beginEarly();
-        send(INSERT + "; COMMIT");
-        assertThat(session.cancel()).isCompleted();
-        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
-        respond(TransactionStatus.FAILED.write(Unpooled.buffer()));
-
-        assertThat(leader().isOpen()).isTrue();
-        assertThat(read(client)).containsExactly("ERROR 57014", "FAILED");
-        assertThat(read(leader())).doesNotContain(INSERT + "; COMMIT");
-    }
-
-    @Test
-    void cancelRequestWaitsForTheEarlyQuery() {
-        beginEarly();
-        send(INSERT);
-        var delivery = session.cancel();
-        assertThat(delivery).isNotDone();
-
-        respond(ProxyErrors.NOT_LEADER.write(Unpooled.buffer()));
-        awaitRetry();
-
-        assertThat(delivery).isCompleted();
-        assertThat(read(client)).containsExactly("ERROR 57014", "FAILED");
-    }
-
-    @Test
-    void leaderEndsTheSessionOfAFailedEarlyQuery() {
-        Execution execution = executeForPeer(Backend.EARLY_QUERY_TYPE, "BEGIN");
-        send(INSERT);
-
-        respond(TransactionStatus.IDLE.write(ProxyErrors.CANCELED.write(Unpooled.buffer())));
-
-        assertThatThrownBy(execution::advance).hasMessage(ProxyErrors.NOT_LEADER.message());
-    }
-
-    /** Moves the session to a leader that accepts early queries, and leaves a {@code BEGIN} unconfirmed. */
-    private void beginEarly() {
-        send("SET shareddb.early_begin = on");
-        ByteBuf report = Unpooled.buffer();
-        String name = HexFormat.of().formatHex("shareddb.early_begin".getBytes(StandardCharsets.UTF_8));
-        new LeaderReport(0, 0, Effects.NONE, 0, "SETTING " + name + " 6f6e").write(report);
-        respond(report);
-        complete("SET", TransactionStatus.IDLE);
-        assertThat(read(client)).containsExactly("SET", "IDLE");
-        loseLeader();
-        send("BEGIN");
-        reportParameter(Backend.EARLY_QUERIES, "on");
-        acceptConnection();
-        assertThat(read(leader())).endsWith("q");
-        assertThat(read(client)).containsExactly("BEGIN", "IN_TRANSACTION");
-    }
-
     private void advance() {
         try {
             if (link.isOpen() && !paused) {
@@ -685,7 +569,7 @@ class LostLeaderTest {
     }
 
     /** Makes this node the leader, and sends the statement of a peer to its engine, which the test then plays. */
-    private Execution executeForPeer(byte type, String sql) {
+    private Execution executeForPeer(String sql) {
         link.onEvent(() -> {});
         host.writable = true;
         Session peer = new Session(
@@ -704,8 +588,7 @@ class LostLeaderTest {
         engine.commits(Backend.Commits.RELIABLE);
         peer.attach(engine);
         client.closeFuture().addListener(closed -> engine.close());
-        client.writeInbound(
-                MessageWriter.begin(Unpooled.buffer(), type).string(sql).end());
+        send(sql);
         Batch batch = new Batch(peer, new RequestReader(peer));
         assertThat(batch.gather()).isTrue();
         Execution execution = new Execution(peer, batch);
