@@ -38,6 +38,10 @@ final class Answer {
         this.buffer = mode == Mode.FORWARD ? Unpooled.EMPTY_BUFFER : Unpooled.buffer();
     }
 
+    Mode mode() {
+        return mode;
+    }
+
     boolean hasRoom() {
         return mode == Mode.DISCARD || client.hasRoom();
     }

@@ -90,6 +90,11 @@ final class Attempt {
         return farewell;
     }
 
+    /** Returns whether the attempt runs in a transaction block that the client does not know. */
+    boolean isWrapped() {
+        return answer.mode() == Answer.Mode.HOLD;
+    }
+
     /** Returns whether the client has been sent an error of this proxy in place of a response. */
     boolean hasOwnError() {
         return ownError;

@@ -1,7 +1,5 @@
 package io.shareddb.proxy.postgresql.session;
 
-import static java.util.Objects.requireNonNull;
-
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
@@ -34,33 +32,42 @@ final class Execution {
     private final StatementRecorder recorder;
     private final Continuity continuity;
     private final boolean wasPinned;
-    private Phase phase = Phase.WAITING;
-    private @Nullable Attempt attempt;
-    private @Nullable Replay replay;
+    private Phase phase = new Dispatching(false);
     private Verdict verdict = UNDECIDED;
-    private boolean wrapped; // The attempt runs in a transaction block that the client does not know.
-    private Runnable undoAttempt = () -> {};
     private String stateForPeer = "";
-    private boolean replayDue;
     private boolean canceled;
 
-    enum Phase {
-        WAITING,
-        /** The backend receives the transaction that was lost with an earlier one. */
-        REPLAYING,
-        /** The backend opens a transaction block for an autocommit write, whose answer then survives the leader. */
-        BEGINNING,
-        RELAYING,
-        /** The backend commits that block. */
-        COMMITTING,
-        /** The backend is lost, and the session waits for a {@link Verdict}. */
-        RESOLVING,
-        /** The backend has answered. The proxy takes a snapshot of the session, or applies flow control. */
-        FINISHING,
-        /** The proxy has reported an error of its own, and drops the remaining requests. */
-        SKIPPING,
-        DONE
-    }
+    private sealed interface Phase permits Dispatching, Replaying, Relaying, Suspended, Skipping, Done {}
+
+    /**
+     * The batch waits for a backend.
+     *
+     * @param replayDue whether the batch must meet the conditions of a {@link Replay}, even without a lost transaction
+     */
+    private record Dispatching(boolean replayDue) implements Phase {}
+
+    /** The backend receives the transaction that was lost with an earlier one. */
+    private record Replaying(Replay replay) implements Phase {}
+
+    /**
+     * The backend executes the batch.
+     *
+     * @param undo restores the state that the session had before the attempt
+     */
+    private record Relaying(Attempt attempt, Runnable undo) implements Phase {}
+
+    /**
+     * The session waits for a query of the proxy, a {@link Verdict} or flow control.
+     *
+     * @param mayHaveCommitted whether the client awaits the outcome of a possible commit
+     * @param next the step after the wait, which also runs if the backend has been lost
+     */
+    private record Suspended(boolean mayHaveCommitted, Runnable next) implements Phase {}
+
+    /** The proxy has reported an error of its own, and drops the remaining requests. */
+    private record Skipping() implements Phase {}
+
+    private record Done() implements Phase {}
 
     Execution(Session session, Batch batch) {
         this.session = session;
@@ -72,8 +79,12 @@ final class Execution {
         this.wasPinned = state.isPinned() && !state.inTransaction();
     }
 
-    Phase phase() {
-        return phase;
+    boolean isDispatching() {
+        return phase instanceof Dispatching;
+    }
+
+    boolean isDone() {
+        return phase instanceof Done;
     }
 
     Dispatch dispatch() {
@@ -87,69 +98,67 @@ final class Execution {
     /** Returns the attempt whose backend is executing the batch, or null. */
     @Nullable
     Attempt running() {
-        return phase == Phase.REPLAYING ? requireNonNull(replay).running() : phase == Phase.RELAYING ? attempt : null;
+        if (phase instanceof Replaying replaying) {
+            return replaying.replay().running();
+        }
+        return phase instanceof Relaying relaying ? relaying.attempt() : null;
     }
 
     /** Returns the statement that is running, or else the last one that was gathered. */
     @Nullable
     SqlStatement statement() {
-        SqlStatement running = attempt == null || phase != Phase.RELAYING ? null : attempt.running();
+        SqlStatement running =
+                phase instanceof Relaying relaying ? relaying.attempt().running() : null;
         List<SqlStatement> all = batch.statements();
         return running != null || all.isEmpty() ? running : all.get(all.size() - 1);
     }
 
     /** Returns whether the client awaits the outcome of a possible commit. */
     boolean mayHaveCommitted() {
-        return switch (phase) {
-            case RELAYING, FINISHING -> requireNonNull(attempt).guard().mayCommit();
-            case COMMITTING, RESOLVING -> true;
-            case WAITING, REPLAYING, BEGINNING, SKIPPING, DONE -> false;
-        };
+        if (phase instanceof Relaying relaying) {
+            return relaying.attempt().guard().mayCommit();
+        }
+        return phase instanceof Suspended suspended && suspended.mayHaveCommitted();
     }
 
     SessionActivity.Phase activity() {
-        return switch (phase) {
-            case WAITING, REPLAYING -> SessionActivity.Phase.WAITING_FOR_NODE;
-            case BEGINNING, RELAYING, COMMITTING, RESOLVING, FINISHING ->
-                session.pump().isWaiting() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
-            case SKIPPING, DONE -> SessionActivity.Phase.IDLE;
-        };
+        if (phase instanceof Dispatching || phase instanceof Replaying) {
+            return SessionActivity.Phase.WAITING_FOR_NODE;
+        }
+        if (phase instanceof Skipping || phase instanceof Done) {
+            return SessionActivity.Phase.IDLE;
+        }
+        return session.pump().isWaiting() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
     }
 
     /** Prevents further attempts. The caller cancels the one that is running. */
     void cancel() {
         canceled = true;
-        if (phase == Phase.WAITING) {
+        if (isDispatching()) {
             dispatch.stop();
         }
     }
 
     /** Takes one step, and returns whether another one is possible without a new event. */
     boolean advance() {
-        switch (phase) {
-            case WAITING -> dispatchBatch();
-            case REPLAYING -> {
-                return continueReplay(requireNonNull(replay));
+        if (phase instanceof Dispatching dispatching) {
+            dispatchBatch(dispatching.replayDue());
+        } else if (phase instanceof Replaying replaying) {
+            return continueReplay(replaying.replay());
+        } else if (phase instanceof Relaying relaying) {
+            return relay(relaying.attempt(), relaying.undo());
+        } else if (phase instanceof Suspended suspended) {
+            suspended.next().run();
+        } else if (phase instanceof Skipping) {
+            if (!batch.skipRest()) {
+                return false;
             }
-            case BEGINNING -> onBegun();
-            case RELAYING -> {
-                return relay(requireNonNull(attempt));
-            }
-            case COMMITTING -> onBlockEnded(requireNonNull(attempt));
-            case RESOLVING -> apply(requireNonNull(attempt));
-            case FINISHING -> finish(requireNonNull(attempt));
-            case SKIPPING -> {
-                if (!batch.skipRest()) {
-                    return false;
-                }
-                sendReadyAfterOwnError(state.inTransaction() && !batch.endsBlock(), 0);
-            }
-            case DONE -> {}
+            sendReadyAfterOwnError(state.inTransaction() && !batch.endsBlock(), 0);
         }
         return true;
     }
 
-    private void dispatchBatch() {
+    private void dispatchBatch(boolean replayDue) {
         ErrorResponse failure = dispatch.failure();
         if (session.awaitsReplay() && !continuity.isEnabled()) {
             session.journal().abandon(Obstacle.REPLAY_OFF);
@@ -178,24 +187,19 @@ final class Execution {
         }
         dispatch.stop();
         if (replayDue || session.awaitsReplay()) {
-            replayDue = false;
-            replay = new Replay(session, batch, backend);
-            phase = Phase.REPLAYING;
+            phase = new Replaying(new Replay(session, batch, backend));
         } else if (continuity.needsBlock(backend)) {
-            backend.query("BEGIN", rows -> {});
-            phase = Phase.BEGINNING;
+            beginBlock(backend);
         } else {
             send(backend, false);
         }
     }
 
-    private void send(Backend backend, boolean inOwnBlock) {
-        wrapped = inOwnBlock;
-        undoAttempt = state.checkpoint();
+    private void send(Backend backend, boolean wrapped) {
+        Runnable undo = state.checkpoint();
         recorder.onAttempt(backend);
-        attempt = new Attempt(
-                session, batch, backend, dispatch.catalog(), recorder, continuity.onSending(backend, wrapped));
-        phase = Phase.RELAYING;
+        Answer answer = continuity.onSending(backend, wrapped);
+        phase = new Relaying(new Attempt(session, batch, backend, dispatch.catalog(), recorder, answer), undo);
     }
 
     private void countRollback(@Nullable Obstacle obstacle) {
@@ -212,13 +216,19 @@ final class Execution {
             if (session.journal().isComplete()) {
                 session.node().metrics().failovers().recordReplayed();
             }
-            phase = Phase.WAITING;
+            phase = new Dispatching(false);
         } else {
             session.detach();
             countRollback(current.obstacle());
             fail(ProxyErrors.ROLLED_BACK);
         }
         return true;
+    }
+
+    /** Opens a transaction block for an autocommit write, whose answer then survives the leader. */
+    private void beginBlock(Backend backend) {
+        backend.query("BEGIN", rows -> {});
+        phase = new Suspended(false, this::onBegun);
     }
 
     private void onBegun() {
@@ -228,7 +238,7 @@ final class Execution {
         } else {
             session.detach();
             dispatch.retry();
-            phase = Phase.WAITING;
+            phase = new Dispatching(false);
         }
     }
 
@@ -236,7 +246,7 @@ final class Execution {
     private void endBlock(Attempt current) {
         continuity.onCommitSending(current.backend());
         current.backend().query("COMMIT", current::onOwnQueryMessage, rows -> {});
-        phase = Phase.COMMITTING;
+        phase = new Suspended(true, () -> onBlockEnded(current));
     }
 
     private void onBlockEnded(Attempt current) {
@@ -269,29 +279,29 @@ final class Execution {
         recorder.onFailed(statement());
         error.write(session.client().output());
         batch.onFailed(error);
-        phase = Phase.SKIPPING;
+        phase = new Skipping();
     }
 
-    private boolean relay(Attempt current) {
+    private boolean relay(Attempt current, Runnable undoAttempt) {
         switch (current.advance()) {
             case RUNNING -> {
                 return false;
             }
             case ANSWERED -> {
-                if (wrapped && current.backend().status() != TransactionStatus.IDLE) {
+                if (current.isWrapped() && current.backend().status() != TransactionStatus.IDLE) {
                     endBlock(current);
                 } else {
                     onAnswered(current);
                 }
             }
-            case LOST -> onLost(current);
+            case LOST -> onLost(current, undoAttempt);
         }
         return true;
     }
 
     private void onAnswered(Attempt current) {
         current.answer().release();
-        phase = Phase.FINISHING;
+        phase = new Suspended(current.guard().mayCommit(), () -> finish(current));
         Backend backend = current.backend();
         if (backend.kind() == Backend.Kind.PRIMARY && current.guard().mayCommit()) {
             onCommit(current.guard());
@@ -414,10 +424,10 @@ final class Execution {
         state.onReady(status);
         recorder.onBatchEnded(commitWaitNanos);
         batch.release();
-        phase = Phase.DONE;
+        phase = new Done();
     }
 
-    private void onLost(Attempt lost) {
+    private void onLost(Attempt lost, Runnable undoAttempt) {
         ErrorResponse farewell = lost.farewell();
         boolean executed = !ProxyErrors.NOT_LEADER.equals(farewell);
         // An engine that ends without a word may have crashed because of this batch.
@@ -444,11 +454,11 @@ final class Execution {
             throw new FatalException(suspect ? ProxyErrors.ENGINE_CRASHED : ProxyErrors.OUTCOME_UNKNOWN);
         }
         boolean mayHaveCommitted = executed
-                && !wrapped
+                && !lost.isWrapped()
                 && (lost.guard().mayCommit() || lost.guard().mayCommitUnseen());
         boolean orderly = !suspect && !(silent && lost.effects().has(Effect.READS));
         boolean undoable = executed ? lost.isUndoable() && !lost.effects().has(Effect.ESCAPES) : !state.inTransaction();
-        if (orderly && !mayHaveCommitted && !wrapped && undoable && batch.isRepeatable()) {
+        if (orderly && !mayHaveCommitted && !lost.isWrapped() && undoable && batch.isRepeatable()) {
             if (executed) {
                 undoAttempt.run();
             }
@@ -465,15 +475,14 @@ final class Execution {
 
     /** Runs the batch again. If {@code checked}, it must first meet the conditions of a {@link Replay}. */
     private void retry(boolean checked) {
-        replayDue = checked;
         batch.rewind();
         session.count(ProxyCounter.RETRIED_STATEMENTS);
         dispatch.retry();
-        phase = Phase.WAITING;
+        phase = new Dispatching(checked);
     }
 
     private void resolve(Attempt lost, boolean mayHaveCommitted, boolean suspect) {
-        phase = Phase.RESOLVING;
+        phase = new Suspended(true, () -> apply(lost));
         session.pump()
                 .await(
                         continuity.onInterrupted(lost, mayHaveCommitted, suspect),
@@ -483,14 +492,14 @@ final class Execution {
 
     private void apply(Attempt lost) {
         session.node().metrics().failovers().recordError(verdict.obstacle());
-        if (wrapped
+        if (lost.isWrapped()
                 && verdict.action() != Verdict.Action.ACKNOWLEDGE
                 && !lost.answer().isVisible()) {
             state.rewindPrepared(); // The client gets no part of the held answer.
         }
         switch (verdict.action()) {
             case ACKNOWLEDGE -> {
-                if (wrapped) {
+                if (lost.isWrapped()) {
                     lost.answer().release();
                 } else {
                     batch.acknowledgeCommit(lost.answer().messageCount());
@@ -512,7 +521,7 @@ final class Execution {
     /** Reports an error that is not fatal, because libpq would hide its code behind the lost connection. */
     private void failLost(Attempt lost, ProxyCounter counter, ErrorResponse error) {
         session.count(counter);
-        if (wrapped ? lost.answer().isVisible() : lost.isWithinMessage()) {
+        if (lost.isWrapped() ? lost.answer().isVisible() : lost.isWithinMessage()) {
             session.client().close(); // The client's input may end within a message.
         }
         fail(error);

@@ -113,13 +113,13 @@ public final class ProxySession {
 
     private boolean step() {
         Execution current = execution;
-        if (current == null || current.phase() == Execution.Phase.WAITING) {
+        if (current == null || current.isDispatching()) {
             checkStateExists();
         }
         if (current == null) {
             return session.isGreeted() ? stepIdle() : open();
         }
-        if (current.phase() != Execution.Phase.DONE) {
+        if (!current.isDone()) {
             return current.advance();
         }
         lastStatement = current.statement();
@@ -220,7 +220,7 @@ public final class ProxySession {
         return backend.kind() == Backend.Kind.PRIMARY
                 && backend.unread() != null
                 && backend.status() == TransactionStatus.IDLE
-                && (current == null || current.phase() == Execution.Phase.WAITING)
+                && (current == null || current.isDispatching())
                 && session.node().host().role().switching();
     }
 
