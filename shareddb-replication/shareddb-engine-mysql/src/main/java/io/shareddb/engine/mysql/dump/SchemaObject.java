@@ -43,6 +43,11 @@ public record SchemaObject(Kind kind, String database, String name, String table
         public String keyword() {
             return name().replace('_', ' ');
         }
+
+        /** Returns whether the engine prints the whole definition, so that each versioned comment is the engine's. */
+        boolean isPrintedByEngine() {
+            return this == DATABASE || this == SEQUENCE || this == TABLE;
+        }
     }
 
     /** Returns the qualified name, quoted for use in SQL statements. */

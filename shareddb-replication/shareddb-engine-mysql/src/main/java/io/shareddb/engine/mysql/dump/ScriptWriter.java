@@ -92,8 +92,7 @@ public final class ScriptWriter implements StatementBatch.Target {
         String escape = settings.contains("NO_BACKSLASH_ESCAPES") ? "|\\\\" : "|\\\\[^\\r\\n]";
         String token = CODE + "|`(?:[^`\\\\]++|\\\\(?![\\r\\n]))*+`|'(?:[^'\\\\]++" + escape + ")*+'|\"(?:[^\"\\\\]++"
                 + (settings.contains("ANSI_QUOTES") ? "" : escape) + ")*+\"";
-        boolean printedByEngine = object.kind().compareTo(Kind.TABLE) <= 0;
-        String versioned = printedByEngine ? "|/\\*M?!(?:" + token + ")*+\\*/" : "";
+        String versioned = object.kind().isPrintedByEngine() ? "|/\\*M?!(?:" + token + ")*+\\*/" : "";
         String hidden = ClientCharset.of(ProgramCharsets.nameIn(settings)).hideTrailingBytes(bytes);
         return bytes.indexOf(0) < 0
                 && hidden.replaceAll("[^\\\\`]+", "").equals(bytes.replaceAll("[^\\\\`]+", ""))
