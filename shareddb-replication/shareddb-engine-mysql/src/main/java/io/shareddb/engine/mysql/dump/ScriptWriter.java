@@ -1,7 +1,6 @@
 package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
-import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,11 +23,6 @@ public final class ScriptWriter implements StatementBatch.Target {
 
     static final String ENCODED = "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT="
             + "'Only Shared DB can load this definition safely. Use --force to skip it.' -- ";
-
-    // These expressions admit only the syntax that all clients and engines read alike.
-    private static final String CODE = "(?!--|/\\*|\\*/|\\$[\\w\\x80-\\xff]*+\\$|\\n(?i:delimiter))[^'\"`#\\\\\\[]";
-    private static final String COMMENT = "(?:#|--(?=[ \\t\\r\\n]))[^\\n]*+|/\\*(?![!+]|M!)(?:(?!/\\*|\\*/).)*+\\*/"
-            + "|/\\*\\+(?:[\\w (),.=@]|`\\w+`)*+\\*/";
 
     private final OutputStream out;
     private final String delimiter = new SecureRandom()
@@ -79,24 +73,12 @@ public final class ScriptWriter implements StatementBatch.Target {
 
     private void writeText(SchemaObject object, String sql, boolean oneStatement) throws IOException {
         byte[] bytes = ProgramCharsets.encode(object.settings(), sql);
-        if (oneStatement && isSafeForClients(object, new String(bytes, StandardCharsets.ISO_8859_1))) {
+        if (oneStatement && DefinitionScanner.isSafeForClients(object, bytes)) {
             out.write(bytes);
         } else {
             write(ENCODED + HexFormat.of().formatHex(bytes));
         }
         writeStatement("\n"); // The text may end with a comment.
-    }
-
-    private static boolean isSafeForClients(SchemaObject object, String bytes) {
-        String settings = object.settings();
-        String escape = settings.contains("NO_BACKSLASH_ESCAPES") ? "|\\\\" : "|\\\\[^\\r\\n]";
-        String token = CODE + "|`(?:[^`\\\\]++|\\\\(?![\\r\\n]))*+`|'(?:[^'\\\\]++" + escape + ")*+'|\"(?:[^\"\\\\]++"
-                + (settings.contains("ANSI_QUOTES") ? "" : escape) + ")*+\"";
-        String versioned = object.kind().isPrintedByEngine() ? "|/\\*M?!(?:" + token + ")*+\\*/" : "";
-        String hidden = ClientCharset.of(ProgramCharsets.nameIn(settings)).hideTrailingBytes(bytes);
-        return bytes.indexOf(0) < 0
-                && hidden.replaceAll("[^\\\\`]+", "").equals(bytes.replaceAll("[^\\\\`]+", ""))
-                && hidden.matches("(?s)(?:" + token + "|" + COMMENT + versioned + ")*+");
     }
 
     private void write(String text) throws IOException {
