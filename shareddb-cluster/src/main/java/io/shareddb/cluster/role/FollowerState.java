@@ -455,6 +455,7 @@ final class FollowerState {
     }
 
     private void halt(long seq, String reason, boolean crashes) {
+        log.warn("{} cannot apply the log: condition={} reason={}", context.selfId(), Condition.HALTED, reason);
         halt = Optional.of(new Halt(seq, reason, crashes, context.nanoTime()));
         // A physical replica cannot run without its applier, and an idle applier does not fail at a transaction.
         if (context.physicalReplica().isPresent()

@@ -2,6 +2,10 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
@@ -11,6 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests the node {@code a} when no follower can apply the second transaction. */
 class HaltTest {
@@ -39,6 +44,26 @@ class HaltTest {
         assertThat(node.engine.applied).isEqualTo("0-1-2");
         assertThat(node.role.condition()).isEmpty();
         assertThat(new PersistentRoleState(node.store).haltedAfter()).isNull();
+    }
+
+    @Test
+    void haltLogsItsCondition() { // The chaos tests find halts by this field.
+        Logger logger = (Logger) LoggerFactory.getLogger(FollowerState.class);
+        Level level = logger.getLevel();
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.addAppender(events);
+        logger.setLevel(Level.WARN);
+        try {
+            node.report("b", NodeState.STALLED, 1);
+            node.start();
+            assertKeepsItsData();
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(events);
+        }
+        assertThat(events.list)
+                .anyMatch(event -> event.getFormattedMessage().contains("condition=" + Condition.HALTED));
     }
 
     @Test

@@ -88,20 +88,20 @@ class ChaosPartsTest {
 
     @Test
     void haltIsAViolationUnlessAFaultExplainsIt() throws IOException {
-        String earlier = "the applier stopped at seq=3: no record in counters (times=3)";
+        String earlier = "condition=HALTED reason=the applier stopped at seq=3: no record in counters";
         try (History history = new History(directory.resolve("history"));
                 Repairs repairs = Repairs.watch(history, new HashSet<>(Set.of(earlier)))) {
             repairs.recordFault(FaultKind.MISSING_ROW, "node1");
-            logAs("node1", "the applier stopped at seq=7: no record in counters (times=3)");
+            logAs("node1", "node1: condition=HALTED reason=the applier stopped at seq=7: no record in counters");
             logAs("node3", earlier);
             logAs("node2", "the applier stopped at seq=7: lock wait timeout (times=1)");
             logAs("node2", "node2 must be reseeded: the machine lost power");
             assertThat(history.violations()).isEmpty();
 
-            logAs("node1", "the applier stopped at seq=8: no record in children (times=3)");
-            logAs("node2", "node2 must be reseeded: the applier stopped at seq=7: no record in counters");
+            logAs("node1", "node1: condition=HALTED reason=the applier stopped at seq=8: no record in children");
+            logAs("node2", "node2: condition=HALTED reason=the applier stopped at seq=7: no record in counters");
             assertThat(history.violations()).hasSize(2);
-            assertThat(history.repairs()).hasSize(5);
+            assertThat(history.repairs()).hasSize(2);
         }
     }
 

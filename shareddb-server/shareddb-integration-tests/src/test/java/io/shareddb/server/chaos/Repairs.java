@@ -3,6 +3,7 @@ package io.shareddb.server.chaos;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -17,9 +18,8 @@ final class Repairs extends AppenderBase<ILoggingEvent> implements AutoCloseable
     private static final String NODE_LOGS = "io.shareddb.junit";
     private static final Pattern REPAIR = Pattern.compile("(must be reseeded: |the applier stopped at ).*");
 
-    /** An applier halts at its third stop, or after repeated crashes. A physical replica reseeds at once instead. */
-    private static final Pattern HALT =
-            Pattern.compile("\\(times=3\\)|must be reseeded: the (applier stopped|engine exited .* had applied)");
+    /** A halt can end at once in a reseed, so a poll of the node's status would miss the condition. */
+    private static final String HALT = "condition=" + Condition.HALTED;
 
     private final History history;
     private final Set<String> seenLines;
@@ -58,19 +58,24 @@ final class Repairs extends AppenderBase<ILoggingEvent> implements AutoCloseable
 
     @Override
     protected void append(ILoggingEvent event) {
-        Matcher matcher = REPAIR.matcher(event.getFormattedMessage());
-        if (!matcher.find() || !seenLines.add(event.getFormattedMessage())) {
+        String line = event.getFormattedMessage();
+        Matcher repair = REPAIR.matcher(line);
+        boolean halted = line.contains(HALT);
+        if (!(halted || repair.find()) || !seenLines.add(line)) {
             return;
         }
         String node = event.getLoggerName().substring(NODE_LOGS.length() + 1);
-        String repair = matcher.group();
-        history.recordRepair(node, repair);
-        boolean explained = nodesWithBrokenDisk.contains(node)
-                || (nodesWithDamagedCounters.contains(node) && repair.contains("counters"))
-                || (enginesCrashRepeatedly && repair.contains("the engine exited"));
-        if (HALT.matcher(repair).find() && !explained) {
-            history.recordViolation("a statement halted " + node + ": " + repair);
+        if (!halted) {
+            history.recordRepair(node, repair.group());
+        } else if (!isExplained(node, line)) {
+            history.recordViolation("a statement halted " + node + ": " + line);
         }
+    }
+
+    private boolean isExplained(String node, String halt) {
+        return nodesWithBrokenDisk.contains(node)
+                || (nodesWithDamagedCounters.contains(node) && halt.contains("counters"))
+                || (enginesCrashRepeatedly && halt.contains("the engine exited"));
     }
 
     @Override
