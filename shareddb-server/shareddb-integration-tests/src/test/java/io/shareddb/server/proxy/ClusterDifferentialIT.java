@@ -36,13 +36,13 @@ class ClusterDifferentialIT {
     void everyNodeRespondsLikeAStandaloneEngine(TestCluster cluster) throws Exception {
         boolean fullRun = Depth.current() == Depth.SOAK;
         long seed = Seed.of(20261128);
-        try (ProxyEngine engine = ProxyEngine.started(directory.resolve("alone"));
-                ResponseComparison comparison = new ResponseComparison(
-                        List.of(),
-                        List.of(
-                                new Server("engine", engine.port()),
-                                new Server("leader", cluster.leader().clientPort()),
-                                new Server("follower", cluster.follower().clientPort())))) {
+        try (ProxyEngine engine = ProxyEngine.started(directory.resolve("alone"))) {
+            ResponseComparison comparison = new ResponseComparison(
+                    List.of(),
+                    List.of(
+                            new Server("engine", engine.port()),
+                            new Server("leader", cluster.leader().clientPort()),
+                            new Server("follower", cluster.follower().clientPort())));
             for (Mode mode : fullRun ? Mode.values() : new Mode[] {Mode.TEXT, Mode.OLD_PREPARED}) {
                 for (Corpus corpus : Corpus.all(seed, mode.usesPreparedStatements())) {
                     if (fullRun || DEFAULT_CORPORA.contains(corpus.name())) {

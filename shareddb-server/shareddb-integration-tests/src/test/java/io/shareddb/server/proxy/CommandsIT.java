@@ -14,7 +14,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
-import io.shareddb.server.proxy.CommandClient.ReceivedPacket;
+import io.shareddb.server.proxy.RawClient.ReceivedPacket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,8 +85,8 @@ class CommandsIT {
         nodes.close();
     }
 
-    private static CommandClient connect(int port, ClientProfile profile) throws Exception {
-        return CommandClient.connect(port, profile.capabilities, Map.of());
+    private static RawClient connect(int port, ClientProfile profile) throws Exception {
+        return RawClient.connect(port, profile.capabilities, Map.of());
     }
 
     private static byte[] bytes(String hex) {
@@ -111,7 +111,7 @@ class CommandsIT {
     /** Sends all commands in turn and returns a transcript of the responses. */
     private static List<String> runAllCommands(int port, ClientProfile profile) throws Exception {
         List<String> transcript = new ArrayList<>();
-        try (CommandClient client = connect(port, profile)) {
+        try (RawClient client = connect(port, profile)) {
             transcript.add("ping " + client.request(CommandCode.PING, ""));
             transcript.add("fields " + client.request(CommandCode.FIELD_LIST, "t\0%"));
             transcript.add("fields of unknown table " + client.request(CommandCode.FIELD_LIST, "nothing\0"));
@@ -145,7 +145,7 @@ class CommandsIT {
         return transcript;
     }
 
-    private static void runPreparedStatementCommands(CommandClient client, List<String> transcript) throws Exception {
+    private static void runPreparedStatementCommands(RawClient client, List<String> transcript) throws Exception {
         List<ReceivedPacket> select =
                 client.request(CommandCode.STMT_PREPARE, "SELECT id, a, b, c FROM t WHERE id > ? AND a <> ?");
         long id = statementId(select);
@@ -218,7 +218,7 @@ class CommandsIT {
 
     @Test
     void multiStatementOptionPinsTheSessionOnlyWhileEnabled() throws Exception {
-        try (CommandClient client = connect(nodes.follower.port(), ClientProfile.OLD)) {
+        try (RawClient client = connect(nodes.follower.port(), ClientProfile.OLD)) {
             assertThat(pinReasons(client)).isEmpty();
             client.request(CommandCode.SET_OPTION, bytes("0000"));
             assertThat(pinReasons(client)).isEqualTo("protocol_option");
@@ -227,7 +227,7 @@ class CommandsIT {
         }
     }
 
-    private static String pinReasons(CommandClient client) throws Exception {
+    private static String pinReasons(RawClient client) throws Exception {
         for (ReceivedPacket row : client.query("SHOW SHAREDDB STATUS")) {
             String text = row.buffer().toString(StandardCharsets.ISO_8859_1);
             int offset = text.indexOf("session_tied_by");
@@ -241,7 +241,7 @@ class CommandsIT {
     @Test
     void commandsThatBypassTheLogAreRejectedByName() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
+            try (RawClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 // The binlog commands are supported, but these packets lack a body.
                 for (int command : new int[] {0x12, 0x15, 0x1e}) {
                     assertThat(error(client.request(command, "")).number()).isEqualTo(1835);
@@ -268,7 +268,7 @@ class CommandsIT {
     @Test
     void changeUserRequestsAMethodThatTheClientSupports() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
+            try (RawClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 for (String method : List.of(CachingSha2Password.NAME, NativePassword.NAME)) {
                     assertThat(client.changeUser(45, method)).isEqualTo(method);
                 }
@@ -279,7 +279,7 @@ class CommandsIT {
     @Test
     void changeUserAcceptsAResponseToTheGreetingNonce() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
+            try (RawClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 assertThat(client.changeUserWithAuthResponse()).isTrue();
                 assertThat(client.changeUserWithAuthResponse()).isTrue();
             }
@@ -291,8 +291,8 @@ class CommandsIT {
         ProxyMetrics metrics = nodes.leader.proxy.metrics();
         long deniedBefore = metrics.count(ProxyCounter.DENIED_LOGINS);
         int port = nodes.leader.port();
-        try (CommandClient guesser = connect(port, ClientProfile.DEPRECATE_EOF);
-                CommandClient next = connect(port, ClientProfile.DEPRECATE_EOF)) {
+        try (RawClient guesser = connect(port, ClientProfile.DEPRECATE_EOF);
+                RawClient next = connect(port, ClientProfile.DEPRECATE_EOF)) {
             assertThat(next.changeUserWithAuthResponse()).isTrue();
             long startNanos = System.nanoTime();
             guesser.changeUserWithWrongResponse(false);
@@ -300,12 +300,12 @@ class CommandsIT {
                 assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(99));
             }
         }
-        try (CommandClient outdatedNonce = connect(port, ClientProfile.DEPRECATE_EOF)) {
+        try (RawClient outdatedNonce = connect(port, ClientProfile.DEPRECATE_EOF)) {
             outdatedNonce.changeUserWithWrongResponse(true);
         }
         assertThat(metrics.count(ProxyCounter.DENIED_LOGINS)).isEqualTo(deniedBefore);
         Poll.until("first responses count again", Duration.ofSeconds(30), () -> {
-            try (CommandClient later = connect(port, ClientProfile.DEPRECATE_EOF)) {
+            try (RawClient later = connect(port, ClientProfile.DEPRECATE_EOF)) {
                 return later.changeUserWithAuthResponse();
             }
         });
@@ -318,7 +318,7 @@ class CommandsIT {
         int id = Integer.parseInt(nodes.leaderEngine.queryValue("SELECT id FROM " + collationSource));
         String name = nodes.leaderEngine.queryValue("SELECT collation_name FROM " + collationSource);
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
+            try (RawClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 client.changeUser(id, NativePassword.NAME);
                 assertThat(client.query("SELECT @@collation_connection").toString())
                         .contains(ByteBufUtil.hexDump(name.getBytes(StandardCharsets.US_ASCII)));
@@ -331,7 +331,7 @@ class CommandsIT {
     @Test
     void aSessionMayKillItself() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
+            try (RawClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 List<ReceivedPacket> interrupted = client.query("KILL QUERY CONNECTION_ID()");
                 assertThat(error(interrupted).number()).isEqualTo(1317);
                 assertThat(interrupted.get(0).sequence()).isEqualTo(1);
@@ -347,7 +347,7 @@ class CommandsIT {
         Capabilities capabilities = ClientProfile.DEPRECATE_EOF.capabilities.with(Capability.CONNECT_ATTRS);
         Map<String, String> attributes = Map.of("program_name", "the test", "shareddb_account", "nobody");
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = CommandClient.connect(proxy.port(), capabilities, attributes)) {
+            try (RawClient client = RawClient.connect(proxy.port(), capabilities, attributes)) {
                 client.query("BEGIN"); // Routes the session to the leader.
                 String rows = client
                         .query("SELECT ATTR_NAME, ATTR_VALUE FROM performance_schema.session_account_connect_attrs"

@@ -12,7 +12,7 @@ import java.util.List;
  * @param textOnly whether the statements must be sent as text, because they prepare statements themselves or cannot be
  *     prepared
  */
-record Corpus(String name, boolean textOnly, List<WireSession.SqlRequest> statements) {
+record Corpus(String name, boolean textOnly, List<ResponseRecorder.SqlRequest> statements) {
     private static final String FOLDER = "/differential/";
     private static final List<String> FILES = List.of(
             "types",
@@ -56,7 +56,7 @@ record Corpus(String name, boolean textOnly, List<WireSession.SqlRequest> statem
             }
             text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
-        List<WireSession.SqlRequest> statements = new ArrayList<>();
+        List<ResponseRecorder.SqlRequest> statements = new ArrayList<>();
         StringBuilder statement = new StringBuilder();
         String delimiter = ";";
         for (String line : text.split("\n", -1)) {
@@ -66,7 +66,7 @@ record Corpus(String name, boolean textOnly, List<WireSession.SqlRequest> statem
                 statement.append(statement.isEmpty() ? "" : "\n").append(line);
                 if (line.endsWith(delimiter)) {
                     statement.setLength(statement.length() - delimiter.length());
-                    statements.add(new WireSession.SqlRequest(statement.toString(), null));
+                    statements.add(new ResponseRecorder.SqlRequest(statement.toString(), null));
                     statement.setLength(0);
                 }
             }

@@ -6,7 +6,7 @@ import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.config.Consistency;
-import io.shareddb.server.proxy.CommandClient.ReceivedPacket;
+import io.shareddb.server.proxy.RawClient.ReceivedPacket;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -112,11 +112,11 @@ class DiagnosticsIT {
     }
 
     /** A session on one server, and an idle one that {@code KILL QUERY} can name. */
-    private record Clients(CommandClient client, CommandClient idle) implements AutoCloseable {
+    private record Clients(RawClient client, RawClient idle) implements AutoCloseable {
         static Clients connect(int port) throws IOException {
             return new Clients(
-                    CommandClient.connect(port, Capabilities.NONE, Map.of()),
-                    CommandClient.connect(port, Capabilities.NONE, Map.of()));
+                    RawClient.connect(port, Capabilities.NONE, Map.of()),
+                    RawClient.connect(port, Capabilities.NONE, Map.of()));
         }
 
         /** Resets the session, sends the commands, and returns the rows or the error number of the last response. */

@@ -38,13 +38,13 @@ class DifferentialIT {
         long seed = Seed.of(20261128);
         try (ProxyEngine engine = ProxyEngine.started(directory);
                 TestProxy leader = new TestProxy();
-                TestProxy follower = new TestProxy(TestProxy.config().with(Consistency.EVENTUAL));
-                ResponseComparison comparison = new ResponseComparison(
-                        List.of(),
-                        List.of(
-                                new Server("engine", engine.port()),
-                                new Server("leader", leader.port()),
-                                new Server("follower", follower.port())))) {
+                TestProxy follower = new TestProxy(TestProxy.config().with(Consistency.EVENTUAL))) {
+            ResponseComparison comparison = new ResponseComparison(
+                    List.of(),
+                    List.of(
+                            new Server("engine", engine.port()),
+                            new Server("leader", leader.port()),
+                            new Server("follower", follower.port())));
             leader.cluster.engine(engine.localEngine());
             leader.cluster.becomeLeader(1);
             follower.cluster.engine(engine.localEngine());

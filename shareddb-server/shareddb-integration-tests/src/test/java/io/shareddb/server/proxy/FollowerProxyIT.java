@@ -1358,7 +1358,7 @@ class FollowerProxyIT {
         int chunks = 150;
         byte[] chunk = new byte[6 + 500_000];
         try (PausableTcpRelay relay = new PausableTcpRelay(leader.cluster.clusterPort());
-                CommandClient client = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
+                RawClient client = RawClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
             follower.cluster.becomeFollower(1, FakeCluster.B, leader, relay.port());
             client.query("BEGIN");
             client.query("COMMIT");
@@ -1405,10 +1405,10 @@ class FollowerProxyIT {
     @Test
     void sessionKilledWhileWaitingForALeaderGetsAnError() throws Exception {
         try (Connection killer = follower.connect();
-                CommandClient victim = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of());
+                RawClient victim = RawClient.connect(follower.port(), Capabilities.NONE, Map.of());
                 Statement statement = killer.createStatement()) {
             follower.cluster.loseLeader(true);
-            CompletableFuture<CommandClient.ReceivedPacket> waiting = CompletableFuture.supplyAsync(() -> {
+            CompletableFuture<RawClient.ReceivedPacket> waiting = CompletableFuture.supplyAsync(() -> {
                 try {
                     return victim.query("INSERT INTO t (a) VALUES ('x')").get(0);
                 } catch (IOException e) {
@@ -1417,7 +1417,7 @@ class FollowerProxyIT {
             });
             assertThatThrownBy(() -> waiting.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
             statement.execute("KILL " + victim.id());
-            CommandClient.ReceivedPacket response = waiting.get(1, TimeUnit.SECONDS);
+            RawClient.ReceivedPacket response = waiting.get(1, TimeUnit.SECONDS);
             assertThat(ErrPacket.read(response.buffer()).number()).isEqualTo(1927);
             assertThat(response.sequence()).isEqualTo(1);
         }

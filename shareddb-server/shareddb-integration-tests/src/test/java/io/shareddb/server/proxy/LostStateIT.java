@@ -454,7 +454,7 @@ class LostStateIT {
 
     @Test
     void commandWithoutAResponseDoesNotConsumeTheRollback() throws Exception {
-        try (CommandClient client = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
+        try (RawClient client = RawClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
             client.query("BEGIN");
             client.query(UPSERT);
             client.request(CommandCode.STMT_PREPARE, "DO ?");

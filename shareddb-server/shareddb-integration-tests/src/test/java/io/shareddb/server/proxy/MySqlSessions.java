@@ -2,10 +2,9 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.EventLoopGroup;
+import io.shareddb.engine.Credentials;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.log.io.EventLoops;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.command.Command;
 import io.shareddb.protocol.command.SqlText;
@@ -14,7 +13,7 @@ import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.server.proxy.ResponseComparison.Mode;
-import io.shareddb.server.proxy.WireSession.SqlRequest;
+import io.shareddb.server.proxy.ResponseRecorder.SqlRequest;
 import io.shareddb.server.sessions.Claim;
 import io.shareddb.server.sessions.SessionFamily;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,7 +53,6 @@ final class MySqlSessions implements SessionFamily {
             CREATE VIEW numbering AS SELECT LAST_INSERT_ID(77) AS id
             CREATE VIEW bumping AS SELECT bump() AS b""".lines().toList();
 
-    private final EventLoopGroup loops = EventLoops.start(1, "test");
     private final ProxyEngine plain;
 
     MySqlSessions(Path directory) throws InterruptedException, SQLException {
@@ -136,7 +133,7 @@ final class MySqlSessions implements SessionFamily {
     /** Runs statements that must succeed, and returns their rows. */
     private List<String> administer(int port, List<String> statements) throws Exception {
         List<String> rows = new ArrayList<>();
-        try (WireSession session = WireSession.open(loops, port, Mode.TEXT.loginConfig())) {
+        try (ResponseRecorder session = Mode.TEXT.connect(port)) {
             for (String sql : statements) {
                 List<String> answer = session.query(sql);
                 assertThat(answer).as(sql).last().asString().contains(" ok ");
@@ -149,14 +146,12 @@ final class MySqlSessions implements SessionFamily {
     /** Logs in one client at a time, because each of MySQL's first logins costs an RSA decryption. */
     @Override
     public synchronized Client open(int port, String sandbox, boolean replay) throws Exception {
-        WireSession session = WireSession.open(
-                loops,
+        ResponseRecorder session = new ResponseRecorder(
                 port,
-                ClientLoginConfig.of(ACCOUNT, ACCOUNT)
-                        .withRequestPublicKey(true)
-                        .withCapabilities(ClientLoginConfig.DEFAULT_CAPABILITIES
-                                .with(Capability.MULTI_STATEMENTS)
-                                .without(Capability.SESSION_TRACK)));
+                new Credentials(ACCOUNT, ACCOUNT),
+                ClientLoginConfig.DEFAULT_CAPABILITIES
+                        .with(Capability.MULTI_STATEMENTS)
+                        .without(Capability.SESSION_TRACK));
         if (replay) { // These sessions use both options.
             assertThat(session.query("SET shareddb_local_transactions = ON").get(0))
                     .startsWith("OK");
@@ -203,7 +198,6 @@ final class MySqlSessions implements SessionFamily {
 
     @Override
     public void close() {
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         plain.close();
     }
 
@@ -212,13 +206,13 @@ final class MySqlSessions implements SessionFamily {
         /** One parameter of the type {@code BLOB}, whose value is long data. */
         private static final Bytes LONG_PARAMETER = Bytes.of(new byte[] {0, 1, (byte) 0xfc, 0});
 
-        private final WireSession session;
+        private final ResponseRecorder session;
         private long statement;
         private boolean hasLongData;
         private boolean opens;
         private boolean hasCursor;
 
-        Connected(WireSession session) {
+        Connected(ResponseRecorder session) {
             this.session = session;
         }
 

@@ -84,7 +84,7 @@ class QueryAttributesIT {
     @Test
     void attributesAreOfferedOnlyIfTheEngineSupportsThem() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = CommandClient.connect(proxy.port(), CAPABILITIES, Map.of())) {
+            try (RawClient client = RawClient.connect(proxy.port(), CAPABILITIES, Map.of())) {
                 assertThat(client.sendsAttributes()).isNotEqualTo(nodes.leaderEngine.isMariaDb());
                 assertThat(client.query("SELECT 1")).hasSize(4);
             }
@@ -153,7 +153,7 @@ class QueryAttributesIT {
                         "a", ColumnType.VAR_STRING, Bytes.hex("04").concat(Bytes.utf8("SET "))),
                 new QueryAttributes.QueryAttribute("b", ColumnType.LONGLONG, null)));
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = CommandClient.connect(proxy.port(), CAPABILITIES, Map.of())) {
+            try (RawClient client = RawClient.connect(proxy.port(), CAPABILITIES, Map.of())) {
                 assertThat(text(client.query("SELECT @@shareddb_consistency", attributes)))
                         .contains("node");
                 ErrPacket refused = ErrPacket.read(
@@ -173,7 +173,7 @@ class QueryAttributesIT {
         }
     }
 
-    private static String text(List<CommandClient.ReceivedPacket> response) {
+    private static String text(List<RawClient.ReceivedPacket> response) {
         StringBuilder text = new StringBuilder();
         response.forEach(packet -> text.append(packet.buffer().toString(StandardCharsets.ISO_8859_1)));
         return text.toString();

@@ -1,10 +1,9 @@
 package io.shareddb.server.proxy;
 
-import io.netty.channel.EventLoopGroup;
-import io.shareddb.log.io.EventLoops;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,13 +12,12 @@ import java.util.regex.Pattern;
  * Executes the same statements on an engine and on nodes, and compares their responses packet by packet. Not
  * thread-safe.
  */
-final class ResponseComparison implements AutoCloseable {
+final class ResponseComparison {
     /** Matches statements whose responses differ by design: changes to session tracking, and a prepared KILL. */
     private static final Pattern MAY_DIFFER = Pattern.compile("(?i)^\\s*(SET\\b.*session_track_|KILL\\b)");
 
     private static final Pattern REFUSED_COUNT = Pattern.compile("^ERROR 1290 .* refuses (FOUND_ROWS|ROW_COUNT)");
 
-    private final EventLoopGroup loops = EventLoops.start(1, "test");
     private final List<Server> servers;
     private final Pattern mayDiffer;
     private final List<String> differences = new ArrayList<>();
@@ -50,15 +48,15 @@ final class ResponseComparison implements AutoCloseable {
             return usesPreparedStatements;
         }
 
-        ClientLoginConfig loginConfig() {
+        ResponseRecorder connect(int port) throws IOException {
             Capabilities capabilities = ClientLoginConfig.DEFAULT_CAPABILITIES.with(
                     Capability.MULTI_STATEMENTS, Capability.MARIADB_EXTENDED_METADATA);
-            return ClientLoginConfig.of(ProxyEngine.CLIENT.user(), ProxyEngine.CLIENT.password())
-                    .withRequestPublicKey(true)
-                    .withCapabilities(
-                            legacyDriver
-                                    ? capabilities.without(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK)
-                                    : capabilities);
+            return new ResponseRecorder(
+                    port,
+                    ProxyEngine.CLIENT,
+                    legacyDriver
+                            ? capabilities.without(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK)
+                            : capabilities);
         }
     }
 
@@ -98,12 +96,12 @@ final class ResponseComparison implements AutoCloseable {
     /** Executes all statements of {@code corpus} in a new database and returns the responses. */
     private List<List<String>> execute(Server server, Mode mode, Corpus corpus) throws Exception {
         List<List<String>> responses = new ArrayList<>();
-        try (WireSession session = WireSession.open(loops, server.port(), mode.loginConfig())) {
+        try (ResponseRecorder session = mode.connect(server.port())) {
             for (String sql : List.of(
                     "DROP DATABASE IF EXISTS differential", "CREATE DATABASE differential", "USE differential")) {
                 session.query(sql);
             }
-            for (WireSession.SqlRequest statement : corpus.statements()) {
+            for (ResponseRecorder.SqlRequest statement : corpus.statements()) {
                 List<String> response = new ArrayList<>(
                         mode.usesPreparedStatements && !corpus.textOnly()
                                 ? session.executePrepared(statement)
@@ -143,10 +141,5 @@ final class ResponseComparison implements AutoCloseable {
         return "  packet " + index + " of the engine: "
                 + (index < expected.size() ? expected.get(index) : "nothing more") + "\n" + "  packet " + index
                 + " of the node:   " + (index < actual.size() ? actual.get(index) : "nothing more") + "\n";
-    }
-
-    @Override
-    public void close() {
-        loops.shutdownGracefully().syncUninterruptibly();
     }
 }

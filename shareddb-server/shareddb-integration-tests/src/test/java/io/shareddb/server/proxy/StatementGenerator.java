@@ -127,8 +127,8 @@ final class StatementGenerator {
     }
 
     Corpus corpus() {
-        List<WireSession.SqlRequest> statements = new ArrayList<>();
-        statements.add(new WireSession.SqlRequest(
+        List<ResponseRecorder.SqlRequest> statements = new ArrayList<>();
+        statements.add(new ResponseRecorder.SqlRequest(
                 "CREATE TABLE g (id INT PRIMARY KEY AUTO_INCREMENT, i INT, u BIGINT UNSIGNED, d DECIMAL(12, 3),"
                         + " f DOUBLE,"
                         + " s VARCHAR(60) CHARACTER SET utf8mb4, c CHAR(10) CHARACTER SET latin1, b BLOB, dt"
@@ -140,11 +140,11 @@ final class StatementGenerator {
         for (int i = 0; i < ROWS; i++) {
             rows.append(i == 0 ? "" : ", ").append(row());
         }
-        statements.add(new WireSession.SqlRequest(rows.toString(), null));
+        statements.add(new ResponseRecorder.SqlRequest(rows.toString(), null));
         while (statements.size() < STATEMENTS) {
             boundParameters.clear();
             String sql = statement();
-            statements.add(new WireSession.SqlRequest(sql, boundParameters.isEmpty() ? null : encodeParameters()));
+            statements.add(new ResponseRecorder.SqlRequest(sql, boundParameters.isEmpty() ? null : encodeParameters()));
         }
         return new Corpus("generated", false, statements);
     }
