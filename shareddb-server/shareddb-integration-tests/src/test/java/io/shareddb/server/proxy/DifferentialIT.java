@@ -40,13 +40,13 @@ class DifferentialIT {
                 TestProxy leader = new TestProxy();
                 TestProxy follower = new TestProxy(TestProxy.config().toBuilder()
                         .consistency(Consistency.EVENTUAL)
-                        .build());
-                ResponseComparison comparison = new ResponseComparison(
-                        List.of(),
-                        List.of(
-                                new Server("engine", engine.port()),
-                                new Server("leader", leader.port()),
-                                new Server("follower", follower.port())))) {
+                        .build())) {
+            ResponseComparison comparison = new ResponseComparison(
+                    List.of(),
+                    List.of(
+                            new Server("engine", engine.port()),
+                            new Server("leader", leader.port()),
+                            new Server("follower", follower.port())));
             leader.cluster.engine(engine.localEngine());
             leader.cluster.becomeLeader(1);
             follower.cluster.engine(engine.localEngine());

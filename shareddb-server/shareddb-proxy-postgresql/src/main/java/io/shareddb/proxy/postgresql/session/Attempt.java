@@ -91,6 +91,11 @@ final class Attempt {
         return farewell;
     }
 
+    /** Returns whether the attempt runs in a transaction block that the client does not know. */
+    boolean isWrapped() {
+        return answer.mode() == Answer.Mode.HOLD;
+    }
+
     /** Returns whether the client has been sent an error of this proxy in place of a response. */
     boolean hasOwnError() {
         return ownError;
@@ -148,10 +153,6 @@ final class Attempt {
                 return Outcome.RUNNING;
             }
             server.consume(frame);
-            if (backend.hasEarlyQuery()) {
-                session.onOtherMessage(backend, frame);
-                continue;
-            }
             if (frame.type() == BackendMessages.READY_FOR_QUERY) {
                 return onReady(TransactionStatus.read(frame.body()));
             }
@@ -274,7 +275,6 @@ final class Attempt {
     }
 
     private boolean onError(ErrorResponse error) {
-        batch.requireFailable();
         Expected request = oldest();
         ErrorResponse refusal = request.refusal();
         recorder.onFailed(
