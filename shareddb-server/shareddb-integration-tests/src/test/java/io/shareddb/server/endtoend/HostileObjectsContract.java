@@ -88,7 +88,6 @@ public abstract class HostileObjectsContract {
             "promoteReplicas",
             "getPromotion",
             "cancelOperation",
-            "getOutcome",
             "getPreview",
             "getCheckReport",
             "fluxDeleteBackup",
