@@ -104,7 +104,9 @@
     <spotless.version>3.11.0</spotless.version>
 
     <!-- The tier of tests. These defaults are the README's command; the profiles below override them. -->
-    <test.tags>smoke</test.tags> <!-- JUnit tag expression that selects integration tests -->
+    <test.tags>smoke &amp; !slow</test.tags> <!-- JUnit tag expression that selects integration tests -->
+    <test.unitTags>!slow</test.unitTags> <!-- the same for unit tests; empty: all of them -->
+    <test.forks>2</test.forks> <!-- the JVMs that run one module's unit tests -->
     <test.tags.excluded>mysql</test.tags.excluded> <!-- tests that need the other engine -->
     <test.engine/> <!-- mariadbd or mysqld, as a path or a name on the PATH; empty: the packaged MariaDB -->
     <test.reportSuffix/>
@@ -112,7 +114,7 @@
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- Only long unit tests repay the optimising compiler. -->
     <test.lane>1</test.lane> <!-- Maven processes that run integration tests at once need different values -->
     <mysqld>mysqld</mysqld> <!-- the engine of the profiles "mysql" and "compat" -->
-    <test.depth>short</test.depth> <!-- short, full or soak: how many schedules and rounds the tests run -->
+    <test.depth>short</test.depth> <!-- short, full, nightly or soak: how many schedules and rounds the tests run -->
     <test.timeout>5m</test.timeout> <!-- of each test and each lifecycle method -->
     <test.tmpdir>${java.io.tmpdir}</test.tmpdir> <!-- holds the files of nodes and engines -->
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -561,7 +563,8 @@
           <version>3.6.1</version>
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
-            <forkCount>2</forkCount>
+            <groups>${test.unitTags}</groups>
+            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm.args} ${test.jit} ${test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -617,6 +620,7 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
+            <additionalJOptions>-J-XX:TieredStopAtLevel=1,-J-XX:+UseSerialGC</additionalJOptions> <!-- a short run -->
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks> <!-- The project's URL does not serve Javadoc. -->
             <legacyMode>true</legacyMode> <!-- Uses the class path, so that a module's exports hide no package. -->
@@ -1145,7 +1149,20 @@
       <id>full</id>
       <properties>
         <test.tags>!compat &amp; !soak</test.tags>
+        <test.unitTags/>
         <test.depth>full</test.depth>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A unit test that -Dtest names runs even if it is slow. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.unitTags/>
       </properties>
     </profile>
     <profile>
@@ -1238,6 +1255,7 @@
       <id>soak</id>
       <properties>
         <test.tags>soak | random</test.tags>
+        <test.unitTags/>
         <test.depth>soak</test.depth>
         <test.jit/>
         <test.timeout>12h</test.timeout>

@@ -61,7 +61,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: mvn -B verify
+      - run: mvn -B verify -Dtest.tags=smoke -Dtest.unitTags=
 
   # Only imitation and qemu have preceded these jobs. See "Platforms" in docs/how-to/install.md.
   platform:
@@ -83,7 +83,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: ${{ matrix.install }}
-      - run: mvn -B verify
+      - run: mvn -B verify -Dtest.tags=smoke -Dtest.unitTags=
       - name: Build the images, which starts two nodes in each
         if: runner.os == 'Linux'
         run: |

@@ -49,6 +49,7 @@ class EmbeddedIT {
     Path directory;
 
     @Test
+    @Tag(Tags.SLOW)
     void twoNodesRunInOneJvmAndLeaveNothingBehind() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         int port = FreePorts.allocate(8);

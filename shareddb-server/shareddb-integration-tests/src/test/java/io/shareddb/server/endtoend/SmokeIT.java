@@ -122,6 +122,7 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void operatorsUseTheClassCache() throws IOException {
         String pid = String.valueOf(cluster.leader().operatorPid());
         String mappedFiles = Platform.current().isMac()
@@ -132,6 +133,7 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void plainJarRunsANodeWithTheOperatorsFlagsAndStopsIt() throws Exception {
         int port = FreePorts.allocate(3);
         ProcessBuilder builder = new ProcessBuilder(
@@ -312,6 +314,7 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void aBackupLoadsWithTheEnginesOwnClient() throws Exception {
         List<String> expected = createShop("saved");
         BackupClient backups = new BackupClient(cluster.follower().adminPort());
@@ -381,6 +384,7 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void theSelfCheckFindsAndRepairsAPlantedRow() throws Exception {
         createTable("checked");
         TestNode follower = cluster.follower();
@@ -453,6 +457,7 @@ class SmokeIT {
 
     @Test
     @ExpectedLog("was removed from the cluster")
+    @Tag(Tags.SLOW)
     void aNodeJoinsAndIsRemoved() throws Exception {
         createShop("joined");
         TestNode fourth = cluster.addNode().start();
@@ -469,6 +474,7 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void nodesStopWhenUpIsKilledAndTheirDataSurvives() throws Exception {
         List<String> expected = createShop("kept");
         List<Long> processes = runningPids();

@@ -3,6 +3,7 @@ package io.shareddb.server.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
@@ -24,6 +26,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Checks that {@code .ci/run} or {@code .ci/nightly} runs every test of every module that has been compiled. */
+@Tag(Tags.SLOW)
 class SuitesTest {
     private static final Path SCRIPTS = Launcher.REPOSITORY.resolve(".ci");
     /** The classes that use JUnit only as a launcher. */

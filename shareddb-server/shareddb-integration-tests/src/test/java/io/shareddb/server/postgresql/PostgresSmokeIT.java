@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests replication and one failover on the embedded PostgreSQL. */
 @Tag(Tags.SMOKE)
 @OnPostgresCluster
+@Tag(Tags.SLOW)
 class PostgresSmokeIT {
     @Test
     void writesThroughAFollowerSurviveTheLossOfTheLeader(TestCluster cluster, TestDatabase database) throws Exception {
