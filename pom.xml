@@ -106,7 +106,6 @@
     <!-- The tier of tests. These defaults are the README's command; the profiles below override them. -->
     <test.tags>smoke &amp; !slow</test.tags> <!-- JUnit tag expression that selects integration tests -->
     <test.unitTags>!slow</test.unitTags> <!-- the same for unit tests; empty: all of them -->
-    <test.forks>2</test.forks> <!-- the JVMs that run one module's unit tests -->
     <test.tags.excluded>mysql</test.tags.excluded> <!-- tests that need the other engine -->
     <test.engine/> <!-- mariadbd or mysqld, as a path or a name on the PATH; empty: the packaged MariaDB -->
     <test.reportSuffix/>
@@ -564,7 +563,6 @@
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
             <groups>${test.unitTags}</groups>
-            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm.args} ${test.jit} ${test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
