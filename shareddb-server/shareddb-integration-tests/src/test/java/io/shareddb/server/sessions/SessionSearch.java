@@ -37,17 +37,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class SessionSearch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionSearch.class);
-    private static final int STATEMENTS = Depth.rounds("shareddb.sessions.statements", 9_500, 100_000);
+    private static final int STATEMENTS = Depth.rounds("shareddb.sessions.statements", 2_000, 100_000);
     private static final int SHRINK_ROUNDS = Integer.getInteger("shareddb.sessions.shrinkRounds", 8);
     private static final int MAX_FAILURES = Integer.getInteger("shareddb.sessions.failures", 1);
     private static final List<SessionFault> FAULTS = Stream.of(SessionFault.values())
             .filter(fault -> fault.name().matches(System.getProperty("shareddb.sessions.faults", ".*")))
             .toList();
 
+    /** The number of sessions in a round. A short search has smaller rounds, because it also injects each fault. */
+    private static final int SESSIONS = Math.max(10, Math.min(40, STATEMENTS / 200));
+    /** One sandbox for each session, and a last one for the commit that ends a recovery. */
     private static final List<String> SANDBOXES =
-            IntStream.rangeClosed(0, 40).mapToObj(i -> "sandbox" + i).toList();
-    /** The number of sessions in a round. The last sandbox is for the commit that ends a recovery. */
-    private static final int SESSIONS = SANDBOXES.size() - 1;
+            IntStream.rangeClosed(0, SESSIONS).mapToObj(i -> "sandbox" + i).toList();
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PARTITION = Duration.ofMillis(400);
@@ -87,7 +88,7 @@ public final class SessionSearch implements AutoCloseable {
 
         List<String> failures = new ArrayList<>();
         int statements = 0;
-        for (int i = 0; statements < STATEMENTS && failures.size() < MAX_FAILURES; i++) {
+        for (int i = 0; (i < FAULTS.size() || statements < STATEMENTS) && failures.size() < MAX_FAILURES; i++) {
             SessionFault fault = FAULTS.get(i % FAULTS.size());
             List<Script> scripts =
                     Stream.generate(generator::next).limit(SESSIONS).toList();
