@@ -13,7 +13,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [simulation, extended, drills, examples, mysql, compat, containers, soak]
+        stage: [simulation, mariadb, mariadb-copies, postgresql, mongodb, mysql-features, mysql-nodes, mysql-faults,
+                mysql-copies, random, chaos, soak, drills, examples, compat, containers]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
@@ -34,7 +35,7 @@ jobs:
               apt-get update -q
               apt-get install -q -y --no-install-recommends openjdk-17-jdk-headless maven procps
               git config --global --add safe.directory "*"
-              .ci/nightly ${{ matrix.stage }}'
+              DEPTH=soak .ci/nightly ${{ matrix.stage }}'
       - name: Make the test reports readable
         if: failure()
         run: sudo chown -R "$USER" .

@@ -16,7 +16,7 @@ public final class Seed {
      * and {@code defaultSeed} otherwise.
      */
     public static long of(long defaultSeed) {
-        long seed = Long.getLong(PROPERTY, Depth.current() == Depth.SOAK ? SOAK_SEED : defaultSeed);
+        long seed = Long.getLong(PROPERTY, Depth.current().isLong() ? SOAK_SEED : defaultSeed);
         System.out.println("Repeat this test with -D" + PROPERTY + "=" + seed);
         return seed;
     }

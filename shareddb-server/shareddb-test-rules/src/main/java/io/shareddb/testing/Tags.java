@@ -1,18 +1,24 @@
 package io.shareddb.testing;
 
-/** The JUnit tags that assign tests to tiers. An integration test without a tag runs under {@code -Pfull}. */
+/** The JUnit tags that assign tests to tiers. An integration test without a tag runs in {@code .ci/nightly}. */
 public final class Tags {
     /** Runs in {@code mvn verify}, and needs only a JDK and Maven. */
     public static final String SMOKE = "smoke";
 
-    /** Marks a unit test that cannot be made fast. Runs in {@code .ci/run}, but not in {@code mvn verify}. */
+    /** Moves a unit test or a smoke test from {@code mvn verify} to {@code .ci/run}. */
     public static final String SLOW = "slow";
+
+    /** Runs in {@code .ci/run}. The annotations of the shared clusters carry this tag. */
+    public static final String CI = "ci";
 
     /** Uses a short leader timeout, which a busy machine can exceed. {@code .ci/run} runs no other test beside it. */
     public static final String FAULTS = "faults";
 
-    /** Is a slow variant of a scenario in {@code .ci/run}. Runs in {@code .ci/nightly} and under {@code -Pfull}. */
+    /** Moves a slow test to {@code .ci/nightly}, although its class or its shared cluster has {@link #CI}. */
     public static final String NIGHTLY = "nightly";
+
+    /** Tests backups, restores, imports or reseeds. The MySQL family has separate nightly stages for these tests. */
+    public static final String COPIES = "copies";
 
     /** Runs on both MariaDB and MySQL in {@code .ci/run}, as the smoke tests do. */
     public static final String BOTH_PRODUCTS = "both-products";

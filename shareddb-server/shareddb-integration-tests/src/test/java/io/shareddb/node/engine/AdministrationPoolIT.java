@@ -11,12 +11,15 @@ import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
+import io.shareddb.testing.Tags;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SharedDbTest(nodes = 1)
+@Tag(Tags.CI)
 class AdministrationPoolIT {
     @Test
     void closingThePoolFailsSessionsOnlyWithEngineException(TestCluster cluster) throws Exception {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tags.MARIADB)
+@Tag(Tags.CI)
 class NodeEngineFactoryIT {
     @Test
     void plannedRebuildNeverReplacesExistingData(@TempDir Path directory) throws Exception {

@@ -2,6 +2,7 @@ package io.shareddb.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.Depth;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A chaos run with every kind of fault. {@code bench/chaos.sh} offers more options. */
 @Tag(Tags.SOAK)
 @ExpectedLog(".") // The faults can cause any kind of error.
+@Tag(Tags.RANDOM)
 class ChaosIT {
     private static final Path DIRECTORY = Path.of("target", "chaos-it").toAbsolutePath();
 
@@ -39,7 +41,7 @@ class ChaosIT {
                 family,
                 Optional.empty(),
                 Seed.of(11),
-                Duration.ofMinutes(Integer.getInteger("shareddb.chaos.minutes", 30)),
+                Duration.ofMinutes(Depth.rounds("shareddb.chaos.minutes", 5, 30)),
                 Integer.MAX_VALUE,
                 10,
                 family.kinds(),

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * unique key, so a repeated write would show.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tags.CI)
 abstract class ContinuityContract {
     static final String DATABASE = "shop";
 

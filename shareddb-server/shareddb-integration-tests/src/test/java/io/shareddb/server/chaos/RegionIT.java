@@ -49,7 +49,6 @@ import org.slf4j.LoggerFactory;
 
 /** Follows the guide to a second region, with three voters and two replicas that are 80 ms away. */
 @Tag(Tags.FAULTS)
-@Tag(Tags.NIGHTLY)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ExpectedLog({"was left behind", "reports that this cluster was recovered"})
 class RegionIT {

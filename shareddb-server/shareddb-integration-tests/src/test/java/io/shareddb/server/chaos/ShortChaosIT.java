@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the workloads and the checks of {@link ChaosIT} through a short, fixed series of faults. */
 @Tag(Tags.FAULTS)
 @ExpectedLog(".") // The faults can cause any kind of error.
+@Tag(Tags.CI)
 class ShortChaosIT {
     private static final List<FaultKind> KINDS = List.of(FaultKind.KILL_BOTH, FaultKind.ISOLATE, FaultKind.KILL_ALL);
     private static final Duration ISOLATION = Duration.ofSeconds(3);

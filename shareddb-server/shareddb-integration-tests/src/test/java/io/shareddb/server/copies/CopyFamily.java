@@ -13,9 +13,6 @@ interface CopyFamily {
     /** Returns the routes that the family has. */
     Set<Route> routes();
 
-    /** Returns the routes that {@code .ci/run} tests. */
-    Set<Route> cheapRoutes();
-
     /** Returns the view of whichever node is the leader at each call. */
     Database database(TestCluster cluster);
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag(Tags.COPIES)
 abstract class CopyMatrix {
     private final CopyFamily family;
     private @Nullable ClusterRoutes shared;
@@ -28,22 +29,14 @@ abstract class CopyMatrix {
         this.family = family;
     }
 
-    Stream<Route> cheapRoutes() {
-        return selectedRoutes().filter(family.cheapRoutes()::contains);
-    }
-
-    Stream<Route> slowRoutes() {
-        return selectedRoutes().filter(route -> !family.cheapRoutes().contains(route));
-    }
-
     /** Returns the routes that match the regular expression in the property {@code shareddb.routes}. */
-    private Stream<Route> selectedRoutes() {
+    Stream<Route> selectedRoutes() {
         return family.routes().stream().sorted().filter(route -> route.name()
                 .matches(System.getProperty("shareddb.routes", ".*")));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("cheapRoutes")
+    @MethodSource("selectedRoutes")
     void copyIsExactOrRefused(Route route, @TempDir Path directory) throws Exception {
         Cell cell = new Cell(route, family.obstacles(route));
         if (route == Route.IMPORT || route == Route.UPGRADE) {
@@ -62,13 +55,6 @@ abstract class CopyMatrix {
             }
         }
         cell.assertExact();
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("slowRoutes")
-    @Tag(Tags.NIGHTLY)
-    void slowCopyIsExactOrRefused(Route route, @TempDir Path directory) throws Exception {
-        copyIsExactOrRefused(route, directory);
     }
 
     @AfterAll

@@ -73,11 +73,6 @@ final class MongoCopies implements CopyFamily {
     }
 
     @Override
-    public Set<Route> cheapRoutes() {
-        return Set.of(Route.ROLLBACK);
-    }
-
-    @Override
     public Database database(TestCluster cluster) {
         return new MongoCopyDatabase(cluster);
     }

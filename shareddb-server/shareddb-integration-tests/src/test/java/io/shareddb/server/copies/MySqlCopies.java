@@ -130,11 +130,6 @@ final class MySqlCopies implements CopyFamily {
     }
 
     @Override
-    public Set<Route> cheapRoutes() {
-        return Set.of(Route.SWITCHOVER, Route.RESTORE_OF_SQL);
-    }
-
-    @Override
     public Database database(TestCluster cluster) {
         return new MySqlDatabase(
                 () -> cluster.leader().clientPort(), () -> cluster.leader().enginePort());

@@ -79,11 +79,6 @@ final class PostgresCopies implements CopyFamily {
     }
 
     @Override
-    public Set<Route> cheapRoutes() {
-        return Set.of(Route.IMPORT);
-    }
-
-    @Override
     public Database database(TestCluster cluster) {
         return new PostgresDatabase(() -> PostgresGuides.superuser(cluster.leader()));
     }

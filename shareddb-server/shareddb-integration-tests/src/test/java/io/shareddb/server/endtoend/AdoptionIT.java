@@ -13,7 +13,6 @@ import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
-import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,7 +143,6 @@ class AdoptionIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void twoEnginesWithDataFormNoClusterUntilOneIsChosen() throws Exception {
         EngineBinaries binaries = EngineUnderTest.binaries();
         Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));

@@ -453,6 +453,7 @@ class ApiAccessIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void garbageNeverCausesAServerError() throws Exception {
         execute("CREATE DATABASE garbage", "CREATE TABLE garbage.t (id INT PRIMARY KEY, v TEXT)");
         cluster.awaitHealthy();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * each family with a bucket.
  */
 @Tag(Tags.MARIADB)
+@Tag(Tags.COPIES)
 class ArchiveIT {
     private static final String KEY = "a long passphrase";
 
@@ -45,6 +46,7 @@ class ArchiveIT {
     }
 
     @Test
+    @Tag(Tags.CI)
     void rebuildReachesTheRequestedStateOrNamesTheLastRecoverableOne() throws Exception {
         List<Long> seqs = new ArrayList<>();
         Instant afterFirstRow;
@@ -83,7 +85,6 @@ class ArchiveIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void restoreAfterAReturnToOldDisksIgnoresTheBackupsOfTheLostHistory() throws Exception {
         try (TestCluster cluster = archivingCluster().start()) {
             TestNode node = cluster.leader();
@@ -121,7 +122,6 @@ class ArchiveIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void outageOfTheTargetStopsNoWriteAndALongOneLeavesAReportedGap() throws Exception {
         Path away = directory.resolve("away");
         long seqInGap;

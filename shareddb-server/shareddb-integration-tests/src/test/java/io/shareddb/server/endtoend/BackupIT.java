@@ -44,6 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests backups, restores and branches on three nodes. */
 @SuppressWarnings("NullAway.Init") // Initialized in @BeforeEach.
 @SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Restores replay the whole history.
+@Tag(Tags.CI)
+@Tag(Tags.COPIES)
 class BackupIT {
     /** The number of random states to restore. */
     private static final int STATE_COUNT = Depth.rounds("shareddb.restore.states", 2, 100);
@@ -125,6 +127,7 @@ class BackupIT {
 
     @Test
     @Tag(Tags.RANDOM)
+    @Tag(Tags.NIGHTLY)
     void randomStatesOfAllKindsOfTablesAreRestoredExactly() throws Exception {
         long seed = Seed.of(1);
         VariedTables tables = new VariedTables(new Random(seed), EngineUnderTest.isMySql());
@@ -227,6 +230,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void unusualTablesAreBackedUpAndThePreviewReportsObstacles() throws Exception {
         createDatabaseWithRows("odd");
         execute(
@@ -380,6 +384,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void leaderCrashRollsBackAnUncommittedRestoreAndCompletesACommittedOne() throws Exception {
         createDatabaseWithRows("crash");
         execute(

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster.
  */
 @Tag(Tags.MARIADB)
+@Tag(Tags.COPIES)
 class BucketIT {
     private static final String CHECKSUM_QUERY = "SELECT SHA2(content, 256) FROM shop.t ORDER BY id";
 
@@ -40,7 +41,6 @@ class BucketIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void newClusterRestoresTheBackupOfALostClusterFromTheBucket() throws Exception {
         try (S3Server server = new S3Server(directory)) {
             Path bucket = server.bucket();

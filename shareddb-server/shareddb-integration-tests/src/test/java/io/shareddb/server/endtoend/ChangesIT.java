@@ -13,6 +13,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.testing.Tags;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,11 +29,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the change stream and binlog readers. Each step builds on the history of the previous steps. */
 @SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Readers start at the first transaction.
+@Tag(Tags.CI)
 class ChangesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that an elected node ends its blocking reads without the configured wait. */
 @Tag(Tags.FAULTS)
-@Tag(Tags.NIGHTLY)
 class ElectedReaderIT {
     @Test
     void readsOnAllFollowersDoNotDelayAFailover() throws Exception {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests embedded nodes: two nodes run in one JVM, and leave no threads or processes behind. */
 @Tag(Tags.SMOKE)
+@Tag(Tags.CI)
 class EmbeddedIT {
     private static final String PASSWORD = "embedded";
 

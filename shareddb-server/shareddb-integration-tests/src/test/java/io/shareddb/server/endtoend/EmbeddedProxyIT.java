@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the embedded proxy and its listener in front of a server that has none of a cluster's options. */
 @Tag(Tags.SMOKE)
 @SuppressWarnings("NullAway.Init")
+@Tag(Tags.CI)
 class EmbeddedProxyIT {
     private static final String PASSWORD = TestCluster.DEFAULT_PASSWORD;
     private static final String LONG_COMMENT = " /*" + "x".repeat(3 << 19) + "*/";

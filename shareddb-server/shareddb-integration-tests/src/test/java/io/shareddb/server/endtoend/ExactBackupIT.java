@@ -34,6 +34,7 @@ import org.junit.jupiter.api.function.Executable;
 /** Compares backups, uploads and undo with the engine's own {@code mariadb} and {@code mariadb-dump} programs. */
 @SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Changes global variables and replays the whole history.
 @Tag(Tags.MARIADB)
+@Tag(Tags.COPIES)
 class ExactBackupIT {
     private static final int ROUNDS = Depth.rounds("shareddb.backup.rounds", 1, 30);
 
@@ -70,7 +71,6 @@ class ExactBackupIT {
 
     @Test
     @Tag(Tags.RANDOM)
-    @Tag(Tags.NIGHTLY)
     void randomDatabasesSurviveRestoreUploadAndUndoUnderHostileGlobalSettings() throws Throwable {
         Random random = new Random(Seed.of(1));
         db.execute("CREATE USER varied");

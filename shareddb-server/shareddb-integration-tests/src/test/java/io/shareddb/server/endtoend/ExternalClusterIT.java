@@ -8,7 +8,6 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,7 +103,6 @@ class ExternalClusterIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void engineThatMovesToAnotherPortRejoins() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "moved", 1)) {
             writers.awaitAcknowledged(50, TIMEOUT);

@@ -62,6 +62,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void statementThatCrashesAnEngineIsNotRetriedOnAnother() throws Exception {
         assertSurvives("fatal_statement", leader -> {
             try (FatalStatement fatal = FatalStatement.watch(cluster.nodes())) {
@@ -120,6 +121,7 @@ class FailureIT {
 
     /** Without an open connection, each of the operator's polls of the engine fails with a timeout. */
     @Test
+    @Tag(Tags.NIGHTLY)
     void leadersEngineHangsAndItsOperatorHasNoConnectionToIt() throws Exception {
         assertSurvives("engine_hangs_unconnected", leader -> {
             try (Connection connection = leader.connectEngine();
@@ -188,6 +190,7 @@ class FailureIT {
 
     @Test
     @ExpectedLog({"File too large", "exit code 5"})
+    @Tag(Tags.NIGHTLY)
     void leaderWithAnUnwritableLogExitsAndRecovers() throws Exception {
         assertSurvives("leader_log_fails", FailureIT::failLogWrites);
     }

@@ -7,14 +7,17 @@ import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.server.endtoend.ApiClient.Response;
+import io.shareddb.testing.Tags;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests reading and undoing transactions of the history over HTTP. */
 @SharedDbTest(nodes = 1, exclusive = true) // The test counts the rows of the whole history.
+@Tag(Tags.CI)
 class HistoryIT {
 
     @Test

@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 @OnFeatureCluster
 @Tag(Tags.RANDOM)
 @Tag(Tags.MARIADB)
+@Tag(Tags.NIGHTLY)
 class HostileClientsIT {
     private static final Logger log = LoggerFactory.getLogger(HostileClientsIT.class);
     private static final Duration DURATION = Duration.ofSeconds(Depth.rounds("shareddb.hostile.seconds", 5, 3600));

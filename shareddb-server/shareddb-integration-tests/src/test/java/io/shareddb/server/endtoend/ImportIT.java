@@ -38,12 +38,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports a running server with the launcher's commands. {@code .ci/install-tools} installs the sources. */
 @Tag(Tags.MARIADB) // One run covers both products.
 @ExpectedLog(".") // The kill causes errors.
+@Tag(Tags.COPIES)
 class ImportIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -64,10 +63,20 @@ class ImportIT {
         commands.forEach(Process::destroy);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"mariadbd-10.11", "mysqld"})
+    @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void importSurvivesCrashesOfBothSidesAndFindsADifference(String program) throws Exception {
+    @Tag(Tags.CI)
+    void importOfMariaDbSurvivesCrashesOfBothSidesAndFindsADifference() throws Exception {
+        assertImportSurvivesCrashes("mariadbd-10.11");
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void importOfMySqlSurvivesCrashesOfBothSidesAndFindsADifference() throws Exception {
+        assertImportSurvivesCrashes("mysqld");
+    }
+
+    private void assertImportSurvivesCrashes(String program) throws Exception {
         EngineBinaries binaries = EngineBinaries.find(program);
 
         String engine = binaries.product() == EngineBinaries.Product.MYSQL
@@ -253,7 +262,6 @@ class ImportIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void busyMySqlMovesOverTlsAndNoAccountGainsARight() throws Exception {
         EngineBinaries binaries = EngineBinaries.find("mysqld");
         Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));
@@ -311,7 +319,6 @@ class ImportIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void accountsOfTheSourceGainNoRights() throws Exception {
         EngineBinaries binaries = EngineBinaries.find("mariadbd-10.11");
         Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.node.config.Setting;
-import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a node that joins a cluster with a long log receives a snapshot instead of the start of the log. */
@@ -18,7 +16,6 @@ class LongLogIT {
     private static final int LARGE_ROWS = 22;
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void newNodeReceivesASnapshotInsteadOfALongLog() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .nodes(1)

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnFeatureCluster
 @ExpectedLog("was removed from the cluster")
+@Tag(Tags.NIGHTLY)
 class MembershipIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;
@@ -73,7 +74,6 @@ class MembershipIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void nodesJoinMoveAndAreRemovedWhileClientsWrite() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "members", WRITERS);
         try (writers) {

@@ -92,6 +92,7 @@ class MemoryBoundsIT {
 
     @Test
     @Tag(Tags.FAULTS) // The scans occupy two processors for many seconds, so this test must run alone.
+    @Tag(Tags.NIGHTLY)
     void concurrentCompressedHugeStatementsSucceed() throws Exception {
         String sql = "SELECT LENGTH('" + "x".repeat(4_000_000) + "')";
         TestNode follower = cluster.follower();

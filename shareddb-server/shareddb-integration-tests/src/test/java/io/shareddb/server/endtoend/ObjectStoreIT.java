@@ -49,6 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the contract of {@link ObjectStore} without a cluster, on a real S3 server and on sockets that misbehave. */
 @Tag(Tags.MARIADB)
+@Tag(Tags.CI)
+@Tag(Tags.COPIES)
 class ObjectStoreIT {
     private static final byte[] CONTENT = {1, 2, 3};
     private static final byte[] LARGE = RandomBytes.of(6_000_000);

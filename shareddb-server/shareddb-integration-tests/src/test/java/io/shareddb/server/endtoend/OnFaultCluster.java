@@ -20,4 +20,5 @@ import org.junit.jupiter.api.Tag;
         mode = NodeMode.PROCESS,
         settings = {"LEADER_TIMEOUT=1s", "HISTORY_RETENTION_SIZE=16MB", "CLUSTER_TLS=off", "CLIENT_TLS=off"})
 @Tag(Tags.FAULTS)
+@Tag(Tags.CI)
 @interface OnFaultCluster {}

@@ -10,7 +10,6 @@ import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
-import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +25,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,7 +76,6 @@ class RecreatedOperatorIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void noCommitIsLostWhenOperatorsAreRecreatedInTurnAndThenTogether() throws Exception {
         try (TestCluster cluster = TestCluster.builder().build()) {
             start(cluster);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the messages and the cleanup of a launcher that cannot start. */
 @Tag(Tags.SMOKE)
+@Tag(Tags.CI)
 class RefusedStartIT {
     @TempDir
     Path directory;

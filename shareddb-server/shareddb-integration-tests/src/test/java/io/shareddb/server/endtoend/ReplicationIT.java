@@ -56,6 +56,7 @@ class ReplicationIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void selfCheckFindsAndRepairsChangesThatBypassedTheLog() throws Exception {
         new SelfCheckScenario(cluster).run();
     }

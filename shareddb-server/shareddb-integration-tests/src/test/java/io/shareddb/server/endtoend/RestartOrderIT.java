@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnFaultCluster
 @Tag(Tags.RANDOM)
+@Tag(Tags.NIGHTLY)
 class RestartOrderIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_PAUSE_MILLIS = 1_000 * Depth.rounds("shareddb.test.pause", 3, 20);
@@ -36,7 +37,6 @@ class RestartOrderIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void nodesThatAreKilledTogetherRestartInAnyOrder() throws Exception {
         List<List<Integer>> orders = new ArrayList<>(ORDERS);
         Collections.shuffle(orders, random);

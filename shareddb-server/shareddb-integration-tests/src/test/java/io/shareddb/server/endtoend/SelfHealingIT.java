@@ -96,6 +96,7 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("is damaged at offset")
+    @Tag(Tags.NIGHTLY)
     void nodeWithADamagedLogRejoinsWithANewId() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "damaged", WRITERS);
         try (writers) {
@@ -174,6 +175,7 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("the engine failed to start")
+    @Tag(Tags.NIGHTLY)
     void engineWithDamagedFilesIsReseeded() throws Exception {
         trimLogs(cluster.nodes()); // The node then needs a snapshot instead of a replay.
         RowWriters writers = RowWriters.start(cluster, "engine", WRITERS);

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * in depth.
  */
 @Tag(Tags.SMOKE)
+@Tag(Tags.CI)
 class SmokeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -101,6 +102,8 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
+    @Tag(Tags.BOTH_PRODUCTS)
     void upAndStatusDescribeTheCluster() throws Exception {
         assertThat(up.output())
                 .contains("Ready after", "node1", "node2", "node3", "LEADING", "FOLLOWING", "mysql -h 127.0.0.1 -P ")
@@ -174,6 +177,7 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void secondUpIsRefusedOnTheSameDirectoryOrPorts() throws Exception {
         Launcher.Outcome sameDirectory =
                 Launcher.run(directory, up.arguments(cluster.directory()).toArray(String[]::new));
@@ -331,6 +335,8 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
+    @Tag(Tags.BOTH_PRODUCTS)
     void aDroppedDatabaseIsRestoredToAPointAfterItsBackup() throws Exception {
         createShop("restored");
         BackupClient backups = new BackupClient(cluster.follower().adminPort());
@@ -423,6 +429,8 @@ class SmokeIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
+    @Tag(Tags.BOTH_PRODUCTS)
     void aSwitchoverRefusesNoWrite() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "switchover", 3)) {
             writers.awaitAcknowledged(100, TIMEOUT);

@@ -9,6 +9,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.testing.Tags;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that an unhealthy node reports its state and, where possible, recovers without an administrator. */
@@ -35,6 +37,7 @@ class TruthfulHealthIT {
 
     /** The locks stand for a long schema change, which all followers apply at the same time. */
     @Test
+    @Tag(Tags.NIGHTLY)
     void busyFollowersAreReportedAndNeverCostMoreThanARestartOfTheLeader() throws Exception {
         TestNode leader = cluster.leader();
         List<TestNode> followers =

@@ -50,14 +50,13 @@ class TutorialIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
+    @Tag(Tags.POSTGRESQL)
     void postgresCommandsWorkAsWritten() throws Exception {
         runPages("docs/tutorial/postgresql.md");
     }
 
     @Test
     @Tag(Tags.MONGODB)
-    @Tag(Tags.NIGHTLY)
     void mongoCommandsWorkAsWritten() throws Exception {
         runPages("docs/tutorial/mongodb.md");
     }

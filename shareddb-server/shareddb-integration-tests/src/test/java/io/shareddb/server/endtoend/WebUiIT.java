@@ -122,6 +122,7 @@ class WebUiIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void everyPageIsAccessibleInBothThemesAndFitsAPhone() throws Exception {
         execute("/* The statements page lists this comment with an empty digest. */");
         List<String> problems = new ArrayList<>();

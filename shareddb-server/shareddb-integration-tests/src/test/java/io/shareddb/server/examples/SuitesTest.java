@@ -64,7 +64,7 @@ class SuitesTest {
     @Test
     void aScriptRunsEverySuite() throws IOException {
         List<String> started = new ArrayList<>(nightlyStages());
-        started.addAll(words(Launcher.REPOSITORY.resolve("pom.xml"), "<test.tags>(smoke)<"));
+        started.addAll(words(Launcher.REPOSITORY.resolve("pom.xml"), "<test.tags>(smoke) "));
         started.addAll(words(SCRIPTS.resolve("run"), "^start_suite (\\S+)"));
         started.addAll(words(SCRIPTS.resolve("lanes.sh"), "^ +start_suite (\\S+)"));
 
@@ -73,12 +73,12 @@ class SuitesTest {
 
     @Test
     void theScheduledWorkflowRunsEveryStage() throws IOException {
-        assertThat(words(Launcher.REPOSITORY.resolve(".github/workflows/nightly.yml"), "^ +stage: \\[(.*)]"))
+        assertThat(words(Launcher.REPOSITORY.resolve(".github/workflows/nightly.yml"), "^ +stage: \\[([^]]*)]"))
                 .containsExactlyInAnyOrderElementsOf(nightlyStages());
     }
 
     private static List<String> nightlyStages() throws IOException {
-        return words(SCRIPTS.resolve("nightly"), "^stages=\"(.*)\"");
+        return words(SCRIPTS.resolve("nightly"), "^stages=\"(?:\\$stages )?(.*)\"");
     }
 
     /** Returns the words in the first group of each match. */
@@ -86,7 +86,7 @@ class SuitesTest {
         return Pattern.compile(regex, Pattern.MULTILINE)
                 .matcher(Files.readString(file))
                 .results()
-                .flatMap(match -> Stream.of(match.group(1).split(",? ", -1)))
+                .flatMap(match -> Stream.of(match.group(1).split(",?\\s+", -1)))
                 .toList();
     }
 

@@ -269,6 +269,7 @@ class MongoApiIT {
 
     @Test
     @Tag(Tags.BROWSER)
+    @Tag(Tags.NIGHTLY)
     void pagesHideTheFeaturesThatNeedSql() {
         String base = Browser.baseUrl(follower);
         try (Browser browser = Browser.start()) {

@@ -19,4 +19,5 @@ import org.junit.jupiter.api.Tag;
 @SharedDbTest(
         mode = NodeMode.PROCESS,
         settings = {"ENGINE_FAMILY=mongodb", "HANDSHAKE_TIMEOUT=1m"})
+@Tag(Tags.CI)
 public @interface OnMongoCluster {}

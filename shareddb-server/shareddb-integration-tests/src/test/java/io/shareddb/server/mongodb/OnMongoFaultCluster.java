@@ -20,4 +20,5 @@ import org.junit.jupiter.api.Tag;
         mode = NodeMode.PROCESS,
         settings = {"ENGINE_FAMILY=mongodb", "LEADER_TIMEOUT=2s", "CLUSTER_TLS=off", "CLIENT_TLS=off"})
 @Tag(Tags.FAULTS)
+@Tag(Tags.CI)
 @interface OnMongoFaultCluster {}

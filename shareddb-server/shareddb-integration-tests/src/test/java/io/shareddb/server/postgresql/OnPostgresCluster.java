@@ -19,4 +19,5 @@ import org.junit.jupiter.api.Tag;
 @SharedDbTest(
         mode = NodeMode.PROCESS,
         settings = {"ENGINE_FAMILY=postgresql", "ENGINE_OPTIONS=--shareddb.max_read_bloat=8MB"})
+@Tag(Tags.CI)
 public @interface OnPostgresCluster {}

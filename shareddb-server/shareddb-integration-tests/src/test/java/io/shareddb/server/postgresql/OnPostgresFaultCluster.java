@@ -27,4 +27,5 @@ import org.junit.jupiter.api.Tag;
             "CLIENT_TLS=off"
         })
 @Tag(Tags.FAULTS)
+@Tag(Tags.CI)
 @interface OnPostgresFaultCluster {}

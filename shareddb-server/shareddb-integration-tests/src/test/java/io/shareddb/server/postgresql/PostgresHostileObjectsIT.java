@@ -3,15 +3,18 @@ package io.shareddb.server.postgresql;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.server.endtoend.HostileObjectsContract;
+import io.shareddb.testing.Tags;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
 /** Plants the hostile objects of PostgreSQL. */
 @OnPostgresCluster
+@Tag(Tags.NIGHTLY)
 class PostgresHostileObjectsIT extends HostileObjectsContract {
     private static final String AWKWARD_NAME = "planted'\"\\ $$;\nSELECT alarm();-- ?";
 

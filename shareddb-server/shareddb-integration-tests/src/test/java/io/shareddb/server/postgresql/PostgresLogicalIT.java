@@ -50,7 +50,6 @@ class PostgresLogicalIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     void slotWithoutAConsumerSurvivesACrashAReseedAndASwitchover() throws Exception {
         TestNode first = cluster.leader();
         TestNode second = cluster.follower();

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guide for a move against hostile sources and mistaken variables. */
-@Tag(Tags.NIGHTLY)
 @Tag(Tags.POSTGRESQL)
 class PostgresMoveIT {
     private PlainServer source;

@@ -12,6 +12,7 @@ import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.RowWriters;
 import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the cases in which a node copies another node's files. The embedded PostgreSQL has no {@code pg_rewind}. */
@@ -76,6 +78,7 @@ class PostgresReseedIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void followerBehindTheLogRetentionIsReseeded() throws Exception {
         TestNode follower = cluster.follower();
         Repairs before = Repairs.of(follower);
@@ -100,6 +103,7 @@ class PostgresReseedIT {
 
     @Test
     @ExpectedLog("was removed from the cluster")
+    @Tag(Tags.NIGHTLY)
     void nodeJoinsAndIsRemovedWhileClientsWrite() throws Exception {
         try (RowWriters writers = notes.startWriters()) {
             notes.add(cluster.leader(), "before");

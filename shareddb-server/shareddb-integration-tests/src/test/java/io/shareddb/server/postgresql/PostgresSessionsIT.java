@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.FAULTS)
 @Tag(Tags.RANDOM)
 @ExpectedLog(".") // The faults can cause any kind of error.
+@Tag(Tags.CI)
 class PostgresSessionsIT {
     @Test
     @Timeout(value = 40, unit = TimeUnit.MINUTES)

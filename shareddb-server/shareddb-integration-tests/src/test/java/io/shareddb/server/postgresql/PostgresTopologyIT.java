@@ -64,7 +64,6 @@ class PostgresTopologyIT {
 
     @Test
     @Tag(Tags.FAULTS)
-    @Tag(Tags.NIGHTLY)
     void electedNodeEndsTheReadsThatBlockItsReplay() throws Exception {
         String patient = "--max_standby_streaming_delay=-1 --max_standby_archive_delay=-1";
         try (TestCluster cluster =
@@ -163,7 +162,6 @@ class PostgresTopologyIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     @Tag(Tags.FAULTS)
     void witnessSuppliesTheCommitsOfALostLeader() throws Exception {
         try (TestCluster cluster = builder().build()) {
@@ -188,7 +186,6 @@ class PostgresTopologyIT {
     }
 
     @Test
-    @Tag(Tags.NIGHTLY)
     @Tag(Tags.FAULTS)
     void survivorRecoversFromQuorumLossAndSeedsNewNodes() throws Exception {
         try (TestCluster cluster = builder().start()) {

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares the operator's reading of the WAL with PostgreSQL's own tools. */
 @Tag(Tags.POSTGRESQL)
 @Tag(Tags.RANDOM)
+@Tag(Tags.CI)
 class WalFormatIT {
     private static final Pattern DUMPED_RECORD = Pattern.compile("lsn: (\\S+), prev \\S+, desc: (\\w*)");
     private static final Set<String> COMMITS = Set.of("COMMIT", "PREPARE", "COMMIT_PREPARED", "ABORT_PREPARED");

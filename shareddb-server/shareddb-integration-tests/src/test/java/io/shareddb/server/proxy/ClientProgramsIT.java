@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * follower. Both proxies use the same engine.
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag(Tags.CI)
 class ClientProgramsIT {
     private static final Path SCRIPTS =
             Path.of("src", "test", "resources", "clients").toAbsolutePath();

@@ -12,6 +12,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.server.endtoend.Layout;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -24,11 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests common account administration on a cluster. Each test restores the root account if it changes that account. */
 // Exclusive, because root is dropped and recreated.
 @SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD, exclusive = true)
+@Tag(Tags.CI)
 class ClusterAccountsIT {
     private static final Credentials ROOT = ProxyEngine.CLIENT;
     private static final Credentials ADMIN = new Credentials("admin", "a password");

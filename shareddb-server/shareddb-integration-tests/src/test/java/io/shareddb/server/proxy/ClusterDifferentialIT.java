@@ -34,7 +34,7 @@ class ClusterDifferentialIT {
 
     @Test
     void everyNodeRespondsLikeAStandaloneEngine(TestCluster cluster) throws Exception {
-        boolean fullRun = Depth.current() == Depth.SOAK;
+        boolean fullRun = Depth.current().isLong();
         long seed = Seed.of(20261128);
         try (ProxyEngine engine = ProxyEngine.started(directory.resolve("alone"))) {
             ResponseComparison comparison = new ResponseComparison(

@@ -2,6 +2,7 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the stock {@code mariadb} client through the leader and through a follower. The client must be installed. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag(Tags.CI)
 class CommandLineClientIT {
     @TempDir
     static Path directory;

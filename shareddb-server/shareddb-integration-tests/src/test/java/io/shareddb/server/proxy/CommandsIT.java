@@ -15,6 +15,7 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.server.proxy.RawClient.ReceivedPacket;
+import io.shareddb.testing.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * engine's, byte for byte.
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag(Tags.CI)
 class CommandsIT {
     /** The capability sets of different kinds of clients. */
     @SuppressWarnings("ImmutableEnumChecker") // Capabilities is a record that holds only a number.

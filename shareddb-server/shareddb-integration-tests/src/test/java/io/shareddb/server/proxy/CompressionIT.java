@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests protocol compression through the leader and through a follower, with and without TLS. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag(Tags.CI)
 class CompressionIT {
     @TempDir
     static Path directory;
@@ -162,6 +163,7 @@ class CompressionIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void mariadbClientWorksWithCompression() throws Exception {
         Programs.require("mariadb", "--version");
         for (TestProxy proxy : nodes.proxies()) {

@@ -7,12 +7,14 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.config.Consistency;
 import io.shareddb.server.proxy.RawClient.ReceivedPacket;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the diagnostics area of a session with that of a plain engine, after commands that the proxy answers itself
  * or sends to different backends. The proxy may say that it cannot answer, but it must not answer differently.
  */
+@Tag(Tags.CI)
 class DiagnosticsIT {
     private static final String INIT_DB = "COM_INIT_DB";
     private static final String PING = "COM_PING";

@@ -16,6 +16,7 @@ import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests logins with engine accounts through the leader and through a follower. The engine's own behavior is the
  * reference.
  */
+@Tag(Tags.CI)
 class EngineAccountsIT {
     private static final Credentials ALICE = new Credentials("alice", "it's \\ àlice");
     private static final Credentials BOB = new Credentials("bob", "bob's");

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code where_am_i} contains {@code leader} or {@code follower}.
  */
 @SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
+@Tag(Tags.CI)
 class FollowerProxyIT {
     @TempDir
     static Path directory;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that idle sessions release their backends without losing state, and that the proxy enforces its limits on
  * clients.
  */
+@Tag(Tags.CI)
 class IdleSessionsIT {
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
 

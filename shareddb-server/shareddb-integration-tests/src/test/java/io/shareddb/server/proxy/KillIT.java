@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 @Tag(Tags.BOTH_PRODUCTS)
+@Tag(Tags.CI)
 class KillIT {
     private static final Credentials ALICE = new Credentials("alice", "alice's");
 

@@ -9,6 +9,7 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the proxy of the leader, which sends all statements to the local engine over one backend per session. */
 @SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
+@Tag(Tags.CI)
 class LeaderProxyIT {
     private static final String INSERT = "INSERT INTO t (a) VALUES ('x')";
     private static final String CREATE_EVENT = "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1";

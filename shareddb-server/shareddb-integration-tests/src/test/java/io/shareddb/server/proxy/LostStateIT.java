@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which state of a session survives the end of its engine connection. Both proxies use one engine. */
 @Tag(Tags.BOTH_PRODUCTS)
+@Tag(Tags.CI)
 class LostStateIT {
     private static final String UPSERT = "INSERT INTO orders (name) VALUES ('a') ON DUPLICATE KEY UPDATE n = n + 1";
     private static final String LONG_VALUE = "LENGTH('" + "x".repeat(1_100_000) + "')";

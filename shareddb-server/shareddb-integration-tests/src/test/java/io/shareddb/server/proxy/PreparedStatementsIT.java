@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,11 +18,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests statements that the client prepares once and the proxy executes on either backend of the session. */
 @SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
+@Tag(Tags.CI)
 class PreparedStatementsIT {
     private static final String SERVER_SIDE = "&useServerPrepStmts=true&cachePrepStmts=false";
 

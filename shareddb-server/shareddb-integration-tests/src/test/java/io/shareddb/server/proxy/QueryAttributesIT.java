@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The two engines do not replicate, so table {@code w} shows which engine responded.
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag(Tags.CI)
 class QueryAttributesIT {
     private static final Capabilities CAPABILITIES =
             Capabilities.of(Capability.LONG_PASSWORD, Capability.DEPRECATE_EOF, Capability.QUERY_ATTRIBUTES);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.FAULTS)
 @Tag(Tags.RANDOM)
 @ExpectedLog(".") // The faults can cause any kind of error.
+@Tag(Tags.CI)
 class SessionsDifferentialIT {
     @Test
     void everyAnswerIsThatOfAPlainEngineOrATruthfulError(@TempDir Path directory) throws Exception {

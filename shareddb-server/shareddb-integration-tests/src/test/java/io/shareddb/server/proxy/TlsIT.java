@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS clients through the leader and through a follower. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag(Tags.CI)
 class TlsIT {
     private static final String STORE_PASSWORD = "changeit";
     private static final NodeTls NODE_TLS = NodeTls.ofSecret("a", secret("the cluster's"), Optional.empty());

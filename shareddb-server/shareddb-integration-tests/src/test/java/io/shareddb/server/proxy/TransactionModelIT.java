@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag(Tags.RANDOM)
 @Tag(Tags.MARIADB) // Only MariaDB has @@in_transaction, which the test queries on the model.
+@Tag(Tags.CI)
 class TransactionModelIT {
     private static final int STEPS = Depth.rounds("shareddb.transactions.steps", 500, 20_000);
     private static final String ROWS_QUERY = "SELECT GROUP_CONCAT(id ORDER BY id) FROM t";

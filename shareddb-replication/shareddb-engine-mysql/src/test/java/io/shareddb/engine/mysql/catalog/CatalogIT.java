@@ -11,18 +11,21 @@ import io.shareddb.engine.mysql.catalog.Catalog.Program;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the catalog of a real engine, with names that are easy to confuse or to quote incorrectly. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tags.CI)
 class CatalogIT {
     private static final String ODD = "it's `ö`, \\ ?";
 

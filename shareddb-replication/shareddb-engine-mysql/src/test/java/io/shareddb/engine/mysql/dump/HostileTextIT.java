@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Loads hostile names and bodies with {@link SqlScript} and with the engine's own client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag(Tags.BOTH_PRODUCTS)
+@Tag(Tags.CI)
 class HostileTextIT {
     private static final String DATABASE = "d` \\g\nCREATE DATABASE gained;";
     private static final String UNLOGGED = "SET sql_log_bin=0"; // No capture acknowledges commits.

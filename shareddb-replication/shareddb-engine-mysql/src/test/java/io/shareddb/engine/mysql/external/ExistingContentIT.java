@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tags.MARIADB)
+@Tag(Tags.CI)
 class ExistingContentIT {
     @Test
     void onlyDatabasesWithoutAnyObjectAreDropped(@TempDir Path directory) throws Exception {

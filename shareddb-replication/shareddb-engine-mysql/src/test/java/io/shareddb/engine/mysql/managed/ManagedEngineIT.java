@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+@Tag(Tags.CI)
 class ManagedEngineIT {
     private static final Logger log = LoggerFactory.getLogger(ManagedEngineIT.class);
 
@@ -213,6 +214,7 @@ class ManagedEngineIT {
 
     /** The statements of an init file stand in for crash recovery, because the engine accepts no client meanwhile. */
     @Test
+    @Tag(Tags.NIGHTLY)
     void startContinuesWhileTheEngineWorksAndFailsOnceItStalls() throws Exception {
         TestEngine.started(directory).close();
         String work = "SET @end = SYSDATE() + INTERVAL 9 SECOND;\n"

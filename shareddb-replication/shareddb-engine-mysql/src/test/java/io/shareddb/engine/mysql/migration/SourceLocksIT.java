@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a long read of an import does not block the source. */
-@Tag(Tags.NIGHTLY)
+@Tag(Tags.COPIES)
 class SourceLocksIT {
     @Test
     void readGivesWayToFlushTables(@TempDir Path directory) throws Exception {

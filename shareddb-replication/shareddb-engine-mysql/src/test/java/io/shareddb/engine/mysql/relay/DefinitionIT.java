@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * Verifies that DDL leaves the same rows on a leader and its follower. {@code -Dshareddb.definitions.random=1000} runs
  * more random cases than the default, and {@code -Dshareddb.definitions.seed} repeats a run.
  */
+@Tag(Tags.CI)
 class DefinitionIT {
     private static final Logger log = LoggerFactory.getLogger(DefinitionIT.class);
 

@@ -12,6 +12,7 @@ import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.testing.Tags;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -23,10 +24,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests file snapshots of a follower that are taken while clients write, and the catch-up from the log afterwards. */
+@Tag(Tags.CI)
+@Tag(Tags.COPIES)
 class FileCopyIT {
     private static final List<String> COMPARISON_QUERIES = List.of(
             "SHOW CREATE TABLE shop.t",
@@ -43,6 +47,7 @@ class FileCopyIT {
     Path directory;
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void engineResumesExactlyAtTheSnapshotPosition() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();

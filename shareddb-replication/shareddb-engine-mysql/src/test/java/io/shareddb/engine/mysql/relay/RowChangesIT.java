@@ -14,6 +14,7 @@ import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.testing.Tags;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,10 +28,12 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that the history decodes rows to the same values that the engine returns. */
+@Tag(Tags.CI)
 class RowChangesIT {
     private static final List<String> COLUMNS = List.of(
             "t TINYINT, tu TINYINT UNSIGNED, s SMALLINT, su SMALLINT UNSIGNED, m MEDIUMINT, mu MEDIUMINT UNSIGNED",

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests snapshots of a follower and of a leader that are taken while clients write, and the catch-up from the log
  * afterwards.
  */
+@Tag(Tags.CI)
+@Tag(Tags.COPIES)
 class SnapshotIT {
     private static final int TABLE_COUNT = 30;
 

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that copies of a follower give way to its applier. */
+@Tag(Tags.CI)
+@Tag(Tags.COPIES)
 class YieldingCopyIT {
     private static final ReadEviction.Readers NO_CLIENTS = new ReadEviction.Readers() {};
 

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which objects a restore drops, and when it refuses. One engine provides both the old and the live state. */
 @Tag(Tags.MARIADB)
+@Tag(Tags.CI)
 class RestorePlanningIT {
     private static final String LAST_ENGINE = "SELECT @@shareddb_last_engine";
     private static final Map<String, String> ON_LEADER = Map.of(LAST_ENGINE, "SELECT 'local'");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.testing.Tags;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -14,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the initial load against a server that is too busy to answer. The test waits for one login timeout. */
+@Tag(Tags.CI)
 class MySqlInitialLoaderIT {
     /** An ERR packet with its header, the number 1045 and the message "denied". */
     private static final byte[] REFUSAL = "\17\0\0\0\377\25\4#28000denied".getBytes(StandardCharsets.ISO_8859_1);

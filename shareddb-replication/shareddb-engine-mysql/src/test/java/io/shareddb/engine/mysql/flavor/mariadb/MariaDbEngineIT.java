@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests role changes with engines that replicate directly from each other as native semi-sync replicas. */
 @Tag(Tags.MARIADB)
+@Tag(Tags.CI)
 class MariaDbEngineIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

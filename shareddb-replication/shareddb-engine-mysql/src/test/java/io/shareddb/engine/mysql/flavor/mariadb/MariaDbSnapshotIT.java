@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * snapshots.
  */
 @Tag(Tags.MARIADB)
+@Tag(Tags.CI)
 class MariaDbSnapshotIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
