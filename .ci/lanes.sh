@@ -6,9 +6,25 @@ began=$(date +%s)
 running= # NAME:PID of each lane
 failed=
 scratch=
+current_stage=
+stage_began=$began
+durations= # a line for each stage that has ended
 
-stage() {
+announce() {
     echo "==== $(($(date +%s) - began)) s: $*"
+}
+
+end_stage() {
+    now=$(date +%s)
+    [ -z "$current_stage" ] || durations=$durations$(printf '\n%6d s  %s' $((now - stage_began)) "$current_stage")
+    stage_began=$now
+}
+
+# Ends the current stage, and begins the named one.
+stage() {
+    end_stage
+    current_stage=$1
+    announce "$1"
 }
 
 # Starts a lane. The arguments are its name and its command.
@@ -28,7 +44,7 @@ await() {
         wait "$pid" || failed="$failed $lane"
         running=$(echo "$running" | sed "s/ $lane:$pid//")
         cat "target/$lane.log"
-        stage "$lane has ended"
+        announce "$lane has ended"
     done
 }
 
@@ -42,7 +58,7 @@ start_suite() {
         -Dmaven.compiler.useIncrementalCompilation=false ${scratch:+"-Dtest.tmpdir=$scratch"} "$@"
 }
 
-# Prepares a built checkout for the lanes.
+# Provides the tools and a directory for the lanes.
 prepare_lanes() {
     tools=$(.ci/install-tools)
     PATH=$tools:$PATH
@@ -50,26 +66,17 @@ prepare_lanes() {
     if [ "$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print $4 }')" -ge 8000000 ] 2>/dev/null; then
         scratch=$(mktemp -d /dev/shm/shareddb.XXXXXX)
     fi
-    for family in mysql postgresql mongodb; do
-        ./shareddb prepare --engine $family # The class cache halves the start time of each operator.
-    done
 }
 
 # Runs the tests whose nodes tolerate a busy machine. These tests often wait, so three lanes share the processors.
 run_features() {
     nodes='**/endtoend/*IT'
-    postgresql='**/postgresql/**/*IT'
-    moving='ImportIT, RollingUpgradeIT, AdoptionIT, External*IT, RecreatedOperatorIT' # These classes balance the lanes.
-    start_suite features nodes -Dit.test="$nodes, $(except "$moving")" "$@"
-    start_suite features postgresql-and-moving -Dit.test="$postgresql, $moving" "$@"
-    start_suite features others -Dit.test="**/*IT, $(except "$nodes, $postgresql, $moving")" "$@"
-    await others
+    start_suite features nodes -Dit.test="$nodes" "$@"
+    start_suite features families -Dit.test='**/postgresql/**/*IT, **/mongodb/**/*IT' "$@"
+    start_suite features others -Dit.test="**/*IT, !$nodes, !**/postgresql/**/*IT, !**/mongodb/**/*IT" "$@"
+    await families
     start_suite mysql-smoke mysql-smoke "$@"
-    await mysql-smoke postgresql-and-moving nodes
-}
-
-except() {
-    echo "!$1" | sed 's/, /, !/g'
+    await others mysql-smoke nodes
 }
 
 # Prints Maven's summary of the failed tests in the given log. A summary's later lines hold the state of the nodes and
@@ -98,11 +105,13 @@ finish() {
     wait
     [ -z "$scratch" ] || rm -rf "$scratch" || true
     .ci/slowest
+    end_stage
+    echo "Stages:$durations"
     for lane in $failed; do
         failures "target/$lane.log"
     done
     [ $status = 0 ] || failed=${failed:-" see the output above"}
-    stage "end${failed:+; failed:$failed}"
+    announce "end${failed:+; failed:$failed}"
 }
 
 trap finish EXIT
