@@ -2,7 +2,7 @@ package io.shareddb.testing;
 
 /** The JUnit tags that assign tests to tiers. An integration test without a tag runs in {@code .ci/nightly}. */
 public final class Tags {
-    /** Runs in {@code mvn verify}, and needs only a JDK and Maven. */
+    /** Runs in {@code mvn verify}, and needs only a JDK and Maven. It accompanies {@link #CI}. */
     public static final String SMOKE = "smoke";
 
     /** Moves a unit test or a smoke test from {@code mvn verify} to {@code .ci/run}. */
@@ -20,7 +20,7 @@ public final class Tags {
     /** Tests backups, restores, imports or reseeds. The MySQL family has separate nightly stages for these tests. */
     public static final String COPIES = "copies";
 
-    /** Runs on both MariaDB and MySQL in {@code .ci/run}, as the smoke tests do. */
+    /** Runs on both MariaDB and MySQL in {@code .ci/run}, as the smoke tests do. It accompanies {@link #CI}. */
     public static final String BOTH_PRODUCTS = "both-products";
 
     /** Needs a container, another language's client or an external tool. Runs under {@code -Pcompat} only. */

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /** Follows the guide for a lost leader whose last transactions no follower can apply. */
 @ExpectedLog({"the applier stopped", "must be reseeded", "was left behind", "reports that this cluster was recovered"})
 @Tag(Tags.FAULTS)
-@Tag(Tags.BOTH_PRODUCTS)
 class HaltedFollowersIT {
     private static final String READ = "SELECT /* shareddb: consistency=eventual */ id FROM shop.t ORDER BY id";
 
