@@ -111,6 +111,9 @@ final class ResponseComparison {
                 }
                 responses.add(response);
             }
+        } catch (AssertionError e) {
+            throw new AssertionError(
+                    server.name() + " failed at " + corpus.statements().get(responses.size()), e);
         }
         return responses;
     }

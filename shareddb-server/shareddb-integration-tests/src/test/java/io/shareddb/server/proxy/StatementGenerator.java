@@ -222,8 +222,10 @@ final class StatementGenerator {
             case 1 -> allowColumns ? pick(COLUMNS) : literal();
             case 2, 3 -> pick(UNARY_FUNCTIONS) + "(" + expression(depth - 1, allowColumns) + ")";
             case 4, 5 ->
-                pick(BINARY_FUNCTIONS) + "(" + expression(depth - 1, allowColumns) + ", "
-                        + expression(depth - 1, allowColumns) + ")";
+                binaryCall(
+                        pick(BINARY_FUNCTIONS),
+                        expression(depth - 1, allowColumns),
+                        expression(depth - 1, allowColumns));
             case 6 ->
                 pick(TERNARY_FUNCTIONS) + "(" + expression(depth - 1, allowColumns) + ", "
                         + expression(depth - 1, allowColumns) + ", " + expression(depth - 1, allowColumns) + ")";
@@ -236,6 +238,12 @@ final class StatementGenerator {
                 "(" + expression(depth - 1, allowColumns) + " " + pick(OPERATORS) + " "
                         + expression(depth - 1, allowColumns) + ")";
         };
+    }
+
+    /** Limits the count of {@code REPEAT}, because MariaDB repeats an empty string up to 2^31 times for each row. */
+    private static String binaryCall(String function, String first, String second) {
+        return function + "(" + first + ", " + (function.equals("REPEAT") ? "MOD(" + second + ", 10000)" : second)
+                + ")";
     }
 
     private String literal() {
