@@ -60,6 +60,17 @@ class ManagedEngineIT {
     }
 
     @Test
+    void sessionCanChooseTheLanguageOfDates() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory);
+                Connection client = engine.connectAsClient();
+                Statement statement = client.createStatement()) {
+            statement.execute("SET lc_time_names = 'de_DE'");
+            assertThat(TestEngine.query(client, "SELECT MONTHNAME('2024-05-06')"))
+                    .containsExactly(List.of("Mai"));
+        }
+    }
+
+    @Test
     void tokenAccountsReachNeitherSystemTablesNorRoutines() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute(
