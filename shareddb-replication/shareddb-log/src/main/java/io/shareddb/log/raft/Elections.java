@@ -8,6 +8,7 @@ import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.state.RaftState;
+import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.VoteResponse;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.transport.LogThread;
@@ -120,6 +121,16 @@ final class Elections {
         if (!response.isGranted()) {
             rejectedTerm = Math.max(rejectedTerm, response.getTerm());
         }
+    }
+
+    /**
+     * Returns whether this node must adopt the term of a voter that has rejected its pre-vote. That voter would reject
+     * all further attempts, and its own log may be too short to win. Other responses only repeat the proposed term.
+     */
+    boolean revealsLaterTerm(PreVoteResponse response) {
+        return !response.isGranted()
+                && !hasLeader()
+                && response.getTerm() > node.state().term() + 1;
     }
 
     /**

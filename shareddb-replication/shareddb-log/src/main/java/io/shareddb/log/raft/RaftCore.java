@@ -256,6 +256,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         } else if (message instanceof VoteResponse response && isVoter()) {
             elections.recordResponse(response);
             handle(response);
+        } else if (message instanceof PreVoteResponse response && elections.revealsLaterTerm(response)) {
+            node.toFollower(response.getTerm());
         } else if (!isIgnored(message)) {
             handle(message);
         }

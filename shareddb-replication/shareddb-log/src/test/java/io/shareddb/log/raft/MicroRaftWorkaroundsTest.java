@@ -65,6 +65,18 @@ class MicroRaftWorkaroundsTest {
     }
 
     @Test
+    void preCandidateAdoptsTheLaterTermOfAVoter() { // 19
+        node.receivePreVoteRejection(N2, 1); // This response only repeats the proposed term.
+        assertThat(node.state().term()).isZero();
+
+        node.receivePreVoteRejection(N2, 4);
+        node.forgetSent();
+        node.advance(700);
+
+        assertThat(node.takeLastSent(N2, PreVoteRequest.class).getTerm()).isEqualTo(5);
+    }
+
+    @Test
     void retiredFollowerAcknowledgesNothing() {
         node.log().retire();
         node.advance(0);

@@ -252,6 +252,10 @@ final class ScriptedNode {
         receive(voter, frame -> frame.writeByte(7).writeInt(term).writeBoolean(true));
     }
 
+    void receivePreVoteRejection(NodeId voter, int term) {
+        receive(voter, frame -> frame.writeByte(7).writeInt(term).writeBoolean(false));
+    }
+
     /** Delivers a leadership transfer request from a leader whose log is empty. */
     void receiveTakeOver(NodeId leader, int term) {
         receive(leader, frame -> frame.writeByte(8).writeInt(term).writeInt(0).writeLong(0));
