@@ -1,7 +1,7 @@
 package io.shareddb.protocol.auth;
 
 /** Thrown when a login fails locally, before the peer has accepted or rejected it. */
-public final class AuthenticationException extends RuntimeException {
+public sealed class AuthenticationException extends RuntimeException permits UnsupportedMethodException {
     private static final long serialVersionUID = 1L;
 
     public AuthenticationException(String message) {

@@ -17,6 +17,7 @@ import io.shareddb.protocol.auth.AuthenticationException;
 import io.shareddb.protocol.auth.ClientExchange;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.auth.Nonce;
+import io.shareddb.protocol.auth.UnsupportedMethodException;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
@@ -205,8 +206,7 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
 
     private ClientExchange newExchange(ChannelHandlerContext ctx, String method, Nonce nonce) {
         return ClientExchange.of(method, config.secret(), nonce, isSecureTransport(ctx), config.requestPublicKey())
-                .orElseThrow(() -> new AuthenticationException("the server requires method " + method
-                        + " for this account (expected: mysql_native_password or caching_sha2_password)"));
+                .orElseThrow(() -> new UnsupportedMethodException(method));
     }
 
     private static Nonce nonceOf(AuthSwitchRequest request) {

@@ -324,6 +324,17 @@ class EngineAccountsIT {
         }
     }
 
+    /** MySQL also asks for this method at random if the node's address matches no account. */
+    @Test
+    @Tag(Tags.MYSQL)
+    void loginIsDeniedIfTheEngineAsksTheNodeForAnUnsupportedMethod() throws Exception {
+        createAccount("bob", "127.0.0.2", BOB.password());
+        engine.execute("SET sql_log_bin = 0", "CREATE USER bob@'%' IDENTIFIED WITH sha256_password BY 'other'");
+
+        assertThat(loginError(leader.port(), BOB, "&localSocketAddress=127.0.0.2"))
+                .startsWith("1045 Access denied: bob@127.0.0.2 cannot be used through Shared DB");
+    }
+
     @Test
     void sessionsOfOtherAccountsCannotBeKilled() throws Exception {
         try (Connection root = leader.connect();

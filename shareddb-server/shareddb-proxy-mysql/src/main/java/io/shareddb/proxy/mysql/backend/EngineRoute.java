@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.backend;
 
 import io.netty.util.NetUtil;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.protocol.auth.UnsupportedMethodException;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
@@ -77,9 +78,9 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
      * Returns the error to report to the client when the engine rejects a login whose password the proxy has verified.
      */
     Throwable translateFailure(Throwable failure) {
-        return !expectedIdentity.isEmpty()
-                        && failure instanceof SqlException refused
-                        && ProxyErrors.isAccessDenied(refused.error())
+        boolean denied = failure instanceof UnsupportedMethodException
+                || (failure instanceof SqlException refused && ProxyErrors.isAccessDenied(refused.error()));
+        return denied && !expectedIdentity.isEmpty()
                 ? new SqlException(ProxyErrors.accountUnreachable(expectedIdentity, "another account or none"))
                 : failure;
     }
