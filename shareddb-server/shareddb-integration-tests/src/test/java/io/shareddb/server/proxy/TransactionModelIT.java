@@ -51,6 +51,9 @@ class TransactionModelIT {
     private final List<String> trace = new ArrayList<>();
     private long epoch = 1;
 
+    /** Without autocommit, a savepoint opens a transaction that {@code @@in_transaction} does not show. */
+    private boolean openedBySavepoint;
+
     TransactionModelIT() throws IOException {
         ProxyConfig config = ProxyConfigs.withInactivityTimeouts(
                 ProxyConfigs.withWaits(TestProxy.config(), Duration.ofSeconds(10), Duration.ofMillis(1)),
@@ -137,8 +140,14 @@ class TransactionModelIT {
         return statements.get(random.nextInt(statements.size()));
     }
 
-    private void compare(Connection model, Connection actual, String sql) {
+    private void compare(Connection model, Connection actual, String sql) throws SQLException {
         trace.add(sql);
+        if (sql.startsWith("SAVEPOINT")) {
+            openedBySavepoint = ProxyEngine.queryValue(model, "SELECT @@autocommit OR @@in_transaction")
+                    .equals("0");
+        } else if (List.of("BEGIN", "COMMIT", "ROLLBACK").contains(sql)) {
+            openedBySavepoint = false;
+        }
         assertThat(execute(actual, sql)).as(this::lastSteps).isEqualTo(execute(model, sql));
     }
 
@@ -157,8 +166,9 @@ class TransactionModelIT {
     /** Changes the leader. The change may abort an open transaction, but then its commit must fail. */
     private void changeLeader(Connection model, Connection actual) throws SQLException {
         trace.add("(new leader, COMMIT)");
-        boolean inTransaction =
-                ProxyEngine.queryValue(model, "SELECT @@in_transaction").equals("1");
+        boolean inTransaction = openedBySavepoint
+                || ProxyEngine.queryValue(model, "SELECT @@in_transaction").equals("1");
+        openedBySavepoint = false;
         epoch++;
         leader.cluster.loseLeader(true);
         follower.cluster.loseLeader(true);
