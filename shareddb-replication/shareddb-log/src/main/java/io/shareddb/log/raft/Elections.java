@@ -5,6 +5,7 @@ import static io.microraft.RaftRole.FOLLOWER;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.microraft.RaftEndpoint;
+import io.microraft.exception.RaftException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.state.RaftState;
@@ -131,6 +132,17 @@ final class Elections {
         return !response.isGranted()
                 && !hasLeader()
                 && response.getTerm() > node.state().term() + 1;
+    }
+
+    /** Becomes a follower in {@code term}. After a disk failure, the store stops the log and reports why. */
+    void adoptTerm(int term) {
+        try {
+            node.toFollower(term);
+        } catch (RaftException e) {
+            if (!stopped.getAsBoolean()) {
+                throw e;
+            }
+        }
     }
 
     /**

@@ -257,7 +257,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             elections.recordResponse(response);
             handle(response);
         } else if (message instanceof PreVoteResponse response && elections.revealsLaterTerm(response)) {
-            node.toFollower(response.getTerm());
+            elections.adoptTerm(response.getTerm());
         } else if (!isIgnored(message)) {
             handle(message);
         }
