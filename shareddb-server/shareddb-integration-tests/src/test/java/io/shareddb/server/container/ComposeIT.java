@@ -31,6 +31,7 @@ import org.testcontainers.DockerClientFactory;
  */
 @Tag(Tags.COMPAT)
 @Tag(Tags.CONTAINER)
+@Tag(Tags.FAULTS)
 class ComposeIT {
     private static final Logger log = LoggerFactory.getLogger(ComposeIT.class);
     private static final List<Integer> NODES = List.of(1, 2, 3);
