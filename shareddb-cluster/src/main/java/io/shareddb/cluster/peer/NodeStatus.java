@@ -78,6 +78,8 @@ public record NodeStatus(
         AWAITING_SUCCESSOR(""),
         /** The applier fails at a transaction. The node keeps its data until it is safe to reseed. */
         HALTED(""),
+        /** A schema change may have computed other rows than on the leader, which has not compared them yet. */
+        UNCONFIRMED(""),
         /** The leader's engine works, but needs an administrator. */
         ENGINE_WARNING("");
 
@@ -161,6 +163,11 @@ public record NodeStatus(
                 || (state == NodeState.STALLED
                         && leader != null
                         && peers.stream().anyMatch(PeerStatus::isWritableLeader));
+    }
+
+    /** Returns whether reads run locally, or are forwarded only until the leader has confirmed a table. */
+    public boolean answersReads() {
+        return readable || conditions.contains(Condition.UNCONFIRMED);
     }
 
     /** Returns a copy of this status with {@code addition}, which may be empty, appended to the reason. */

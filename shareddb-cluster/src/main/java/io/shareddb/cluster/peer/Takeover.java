@@ -8,6 +8,7 @@ public enum Takeover {
     READY("can take over"),
     LAGGING("is still applying earlier transactions"),
     STALLED("has not finished its current transaction"),
+    UNCONFIRMED("awaits the comparison of an altered table"),
     STARTING("is not following yet"),
     RESEEDING("is reseeding"),
     DRAINED("is drained"),
@@ -41,7 +42,7 @@ public enum Takeover {
                 }
                 yield status.lagSeconds() < LAG_THRESHOLD_SECONDS ? READY : LAGGING;
             }
-            case STALLED -> STALLED;
+            case STALLED -> status.conditions().contains(NodeStatus.Condition.UNCONFIRMED) ? UNCONFIRMED : STALLED;
             case STARTING -> STARTING;
             case RESEEDING -> RESEEDING;
             case DRAINING -> DRAINED;

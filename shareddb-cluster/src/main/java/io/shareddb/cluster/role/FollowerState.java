@@ -11,6 +11,7 @@ import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.cluster.role.reconcile.Reconciler;
 import io.shareddb.cluster.role.reconcile.Reconciliation;
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.cluster.role.tuning.ParallelApplyTuner;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
@@ -64,6 +65,7 @@ final class FollowerState {
 
     private final RoleContext context;
     private final PersistentRoleState savedState;
+    private final UnconfirmedTables unconfirmed;
     private final CommitHorizonCheck commitHorizon;
     private final LeadershipTransfer transfer;
     private final Reseeding reseeding;
@@ -83,6 +85,7 @@ final class FollowerState {
     FollowerState(
             RoleContext context,
             PersistentRoleState savedState,
+            UnconfirmedTables unconfirmed,
             CommitHorizonCheck commitHorizon,
             Adoption adoption,
             LeadershipTransfer transfer,
@@ -90,6 +93,7 @@ final class FollowerState {
             DurabilityPolicy durability) {
         this.context = context;
         this.savedState = savedState;
+        this.unconfirmed = unconfirmed;
         this.commitHorizon = commitHorizon;
         this.transfer = transfer;
         this.reseeding = reseeding;
@@ -121,9 +125,41 @@ final class FollowerState {
 
     /** Returns what the other nodes must know about the data, in addition to the node's state. */
     Optional<Condition> condition() {
-        return dataState == DataState.AWAITING_ELECTION
-                ? Optional.of(Condition.AHEAD_OF_LOG)
-                : currentHalt().map(current -> Condition.HALTED);
+        if (dataState == DataState.AWAITING_ELECTION) {
+            return Optional.of(Condition.AHEAD_OF_LOG);
+        }
+        if (currentHalt().isPresent()) {
+            return Optional.of(Condition.HALTED);
+        }
+        return isUnconfirmed() && dataState == DataState.VERIFIED && !reseeding.isPending()
+                ? Optional.of(Condition.UNCONFIRMED)
+                : Optional.empty();
+    }
+
+    boolean isUnconfirmed() {
+        return !unconfirmed.isEmpty();
+    }
+
+    /** Waits for a leader that has the original rows, and returns whether another step is due immediately. */
+    boolean awaitConfirmation(RoleInputs.Snapshot inputs) {
+        UnconfirmedTables.Pending pending = unconfirmed.pending();
+        transfer.stepDownIfApplied(inputs, pending.seq(), true);
+        RoleDependencies dependencies = context.dependencies();
+        if (inputs.leader().isEmpty()
+                || health.progress().seq() < context.history().committed().seq()
+                || !UnconfirmedTables.isBestCopy(
+                        context.selfId(),
+                        dependencies.log().state().committedMembers(),
+                        dependencies.peers().get())) {
+            return false;
+        }
+        log.error(
+                "{} keeps the rows that it computed in a schema change, because no member has the original ones."
+                        + " Later updates and deletions may have changed other rows: seq={} tables={}",
+                context.selfId(),
+                pending.seq(),
+                pending.tables());
+        return unconfirmed.confirm(pending);
     }
 
     /** Returns the halt that the applier has not overcome, also while it tries again. */
@@ -181,12 +217,16 @@ final class FollowerState {
         health.observeCommits();
     }
 
-    /** Returns whether the applier has pending work, but has not finished a transaction for a long time. */
+    /** Returns whether the applier has not finished a transaction for a long time, or its result is unconfirmed. */
     boolean isStalled() {
-        return isReconciled() && (health.isStalled() || currentHalt().isPresent());
+        return isReconciled() && (health.isStalled() || currentHalt().isPresent() || isUnconfirmed());
     }
 
     String stallMessage() {
+        if (isUnconfirmed() && currentHalt().isEmpty()) {
+            return "a schema change up to transaction " + unconfirmed.pending().seq()
+                    + " may have computed other rows than on the leader, which must compare them first";
+        }
         return currentHalt()
                 .map(current -> current.reason() + HALT_ADVICE)
                 .orElse("the applier has not finished transaction "

@@ -247,6 +247,9 @@ final class LeaderState {
     }
 
     private @Nullable String promotionAbortReason(Promotion current) {
+        if (follower.isUnconfirmed()) {
+            return follower.stallMessage();
+        }
         if (follower.applierStopReason() != null && !current.stoppedFollowing()) {
             return "the applier stopped: " + follower.applierStopReason();
         }

@@ -9,6 +9,7 @@ import io.shareddb.cluster.role.loop.StatusReason;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.cluster.role.tuning.ReadConflicts;
 import io.shareddb.cluster.role.tuning.VariableReplicator;
 import io.shareddb.engine.EngineException;
@@ -56,6 +57,7 @@ public final class NodeRole implements Role {
     private final VariableReplicator variables;
     private final ReadConflicts readConflicts;
     private final LeadershipTransfer transfer;
+    private final UnconfirmedTables unconfirmed;
     private final Reseeding reseeding;
     private final FollowerState follower;
     private final LeaderState leader;
@@ -98,9 +100,10 @@ public final class NodeRole implements Role {
         this.readConflicts = new ReadConflicts(executor, dependencies.clients(), settings.readConflictWait());
         this.transfer = new LeadershipTransfer(
                 dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
-        this.reseeding = new Reseeding(context, savedState, commitHorizon);
-        this.follower =
-                new FollowerState(context, savedState, commitHorizon, adoption, transfer, reseeding, durability);
+        this.unconfirmed = new UnconfirmedTables(dependencies.store(), this::wake);
+        this.reseeding = new Reseeding(context, savedState, unconfirmed, commitHorizon);
+        this.follower = new FollowerState(
+                context, savedState, unconfirmed, commitHorizon, adoption, transfer, reseeding, durability);
         this.leader = new LeaderState(context, transfer, follower, reseeding, durability);
         this.shutdown = new GracefulShutdown(context, transfer, leader, durability);
         this.stateMachine = new RoleStateMachine(context, transfer, follower, leader, reseeding, durability, shutdown);
@@ -123,6 +126,9 @@ public final class NodeRole implements Role {
     @Override
     public RoleView view() {
         RoleView view = publisher.view();
+        if (view.readable() && !unconfirmed.isEmpty()) { // The relay does not wait for the role thread.
+            return new RoleView(NodeState.STALLED, view.reason(), view.epoch(), view.leader(), false, false, false);
+        }
         // The role thread may be blocked while the history already receives commits that this engine lacks.
         boolean deposed = view.writable()
                 && (inputs.leadingTerm() != view.epoch()
@@ -138,6 +144,11 @@ public final class NodeRole implements Role {
     @Override
     public Optional<EngineInfo> engineInfo() {
         return supervisor.info();
+    }
+
+    /** Returns the tables that the leader must confirm. The caller reports the relay's schema changes to them. */
+    public UnconfirmedTables unconfirmedTables() {
+        return unconfirmed;
     }
 
     /** Returns the condition that goes with the current view, if any. */
@@ -170,7 +181,7 @@ public final class NodeRole implements Role {
         EngineProcess engine = dependencies.engine();
         executor.runBlocking(
                 () -> engine.administer().awaitApplied(engine.family().parsePosition(position), CONFIRMATION_TIMEOUT),
-                (reached, failure) -> applied.complete(Boolean.TRUE.equals(reached)));
+                (reached, failure) -> applied.complete(Boolean.TRUE.equals(reached) && unconfirmed.isEmpty()));
         return applied;
     }
 

@@ -8,6 +8,7 @@ import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.Engine;
@@ -47,6 +48,7 @@ final class Reseeding {
 
     private final RoleContext context;
     private final PersistentRoleState savedState;
+    private final UnconfirmedTables unconfirmed;
     private final CommitHorizonCheck commitHorizon;
     private final BackOff backOff;
     private long turnSeq = -1;
@@ -65,9 +67,14 @@ final class Reseeding {
         NEVER
     }
 
-    Reseeding(RoleContext context, PersistentRoleState savedState, CommitHorizonCheck commitHorizon) {
+    Reseeding(
+            RoleContext context,
+            PersistentRoleState savedState,
+            UnconfirmedTables unconfirmed,
+            CommitHorizonCheck commitHorizon) {
         this.context = context;
         this.savedState = savedState;
+        this.unconfirmed = unconfirmed;
         this.commitHorizon = commitHorizon;
         this.backOff = context.newBackOff();
     }
@@ -249,6 +256,9 @@ final class Reseeding {
         context.statusReason().set(reason);
         // No node has provided a snapshot for some time.
         boolean lastResort = backOff.failures() >= context.settings().failureThreshold();
+        if (replayPolicy == ReplayPolicy.FIRST && !unconfirmed.isEmpty()) {
+            replayPolicy = ReplayPolicy.LAST; // A replay would compute the unconfirmed rows again.
+        }
         boolean useReplay =
                 switch (replayPolicy) {
                     case FIRST -> canReplay(lastResort);
@@ -384,6 +394,7 @@ final class Reseeding {
 
     private void onFinished(@Nullable Throwable failure) {
         if (failure == null) {
+            unconfirmed.clear();
             savedState.finishReseed();
             backOff.reset();
             context.statusReason().clear();

@@ -49,6 +49,8 @@ enum RoleState {
     HALTED,
     /** The applier has stopped. The step restarts the applier or the engine, or halts. */
     APPLIER_STOPPED,
+    /** A table may differ from the leader's. The step leaves the leadership to a node that has the original rows. */
+    UNCONFIRMED,
     /** This node is the Raft leader. The step begins a promotion, unless another node should lead. */
     ELECTED,
     /** The engine applies the history. There is no step to take. */

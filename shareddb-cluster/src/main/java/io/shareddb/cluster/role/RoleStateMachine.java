@@ -150,6 +150,7 @@ final class RoleStateMachine {
                 follower.recoverApplier();
                 yield true;
             }
+            case UNCONFIRMED -> follower.awaitConfirmation(inputs);
             case ELECTED -> leader.tryPromote(inputs);
         };
     }
@@ -256,6 +257,9 @@ final class RoleStateMachine {
         }
         if (follower.applierStopReason() != null) {
             return RoleState.APPLIER_STOPPED;
+        }
+        if (follower.isUnconfirmed()) {
+            return RoleState.UNCONFIRMED;
         }
         return inputs.isLeader() ? RoleState.ELECTED : RoleState.FOLLOWING;
     }

@@ -44,6 +44,7 @@ final class RoleViewBuilder {
         boolean serving = context.supervisor().isReady()
                 && follower.isReconciled()
                 && !follower.isAhead()
+                && !follower.isUnconfirmed()
                 && !inputs.isCutOff(context.dependencies().log());
         boolean writable = isLeader && serving && inputs.fatalError() == null && !transfer.isClosedForWrites();
         boolean switching = inputs.isLeader()

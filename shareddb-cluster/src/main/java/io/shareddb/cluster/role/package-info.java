@@ -12,7 +12,7 @@
  *                     ▼                          │
  *       ┌───────► RECONCILING ───────────────────┘
  *       │             │   ▲
- *       │    verified │   ├───── APPLIER_STOPPED, HALTED, DEPOSED_WHILE_AHEAD
+ *       │    verified │   ├───── APPLIER_STOPPED, HALTED, UNCONFIRMED, DEPOSED_WHILE_AHEAD
  *       │             │   └───── DATA_DISTRUSTED (or to RESEEDING)
  *       │             ▼
  *       │         FOLLOWING ──► ELECTED ──► PROMOTING ──► LEADING ◄──► TRANSFERRING

@@ -77,19 +77,34 @@ final class PointInTimeInstances implements AutoCloseable {
             PointInTimeInstance instance = point.base().isPresent()
                     ? load(point.base().get(), engine, restoreSelection, job)
                     : new PointInTimeInstance(engine, List.of(), Optional.empty(), () -> stop(engine));
-            if (point.replay().isPresent()) {
-                ScratchInstance.HistoryRange replay = point.replay().get();
-                long from = point.base().map(base -> base.backup().lastSeq()).orElse(0L);
-                engine.replay(
-                        replay,
-                        job.taskContext(),
-                        seq -> job.percent(100.0 * (seq - from) / (replay.toSeq() - from + 1)));
-            }
-            return instance;
+            return point.replay().isPresent() ? replay(point, instance, job) : instance;
         } catch (IOException | RuntimeException e) {
             stop(engine);
             throw e;
         }
+    }
+
+    private static PointInTimeInstance replay(RestorePoint point, PointInTimeInstance instance, BackupJob job)
+            throws IOException {
+        Set<String> recomputed = ConcurrentHashMap.newKeySet();
+        ScratchInstance.HistoryRange range = point.replay().orElseThrow().withDdlListener(ddl -> {
+            if (!ddl.reproducible()) {
+                recomputed.addAll(ddl.tables());
+            }
+        });
+        long from = point.base().map(base -> base.backup().lastSeq()).orElse(0L);
+        instance.engine()
+                .replay(
+                        range,
+                        job.taskContext(),
+                        seq -> job.percent(100.0 * (seq - from) / (range.toSeq() - from + 1)));
+        if (recomputed.isEmpty()) {
+            return instance;
+        }
+        String warning = instance.warning().map(earlier -> earlier + " ").orElse("")
+                + "A replayed schema change may have computed other rows than the original in "
+                + String.join(", ", recomputed) + ". A backup from after that change has the exact rows.";
+        return new PointInTimeInstance(instance.engine(), instance.tables(), Optional.of(warning), instance.release());
     }
 
     private PointInTimeInstance load(
@@ -170,7 +185,7 @@ final class PointInTimeInstances implements AutoCloseable {
      * A scratch engine that holds the data of a {@link RestorePoint}.
      *
      * @param tables the table checksums right after the dump was loaded
-     * @param warning a warning about statements of the dump that were skipped
+     * @param warning a warning about statements of the dump that were skipped, or about rows that may differ
      * @param release the action that closes the instance; called once
      */
     record PointInTimeInstance(

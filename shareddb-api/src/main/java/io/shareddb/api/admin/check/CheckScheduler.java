@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.check;
 
+import io.shareddb.api.admin.check.SelfCheck.RepairMode;
 import io.shareddb.api.admin.monitor.ClusterEvent;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.Operation;
@@ -21,8 +22,9 @@ import org.slf4j.LoggerFactory;
 /** Starts scheduled self-checks on the leader, and monitors this node's session in any running check. Thread-safe. */
 public final class CheckScheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckScheduler.class);
-    private static final int THREADS = 3; // One thread waits for a session, and one may be busy with a check.
+    private static final int THREADS = 4; // One thread waits for a session, and two may be busy with checks.
     private static final Duration SESSION_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration CONFIRMATION_POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SCHEDULE_POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final SelfCheck check;
@@ -50,6 +52,7 @@ public final class CheckScheduler implements AutoCloseable {
         repeat(SCHEDULE_POLL_INTERVAL, this::startIfDue);
         DdlCheck ddlCheck = new DdlCheck(check);
         repeat(SCHEDULE_POLL_INTERVAL, () -> checkDdl(ddlCheck));
+        repeat(CONFIRMATION_POLL_INTERVAL, new Confirmation(check, monitor)::runIfDue);
     }
 
     private void repeat(Duration delay, Runnable task) {
@@ -105,7 +108,7 @@ public final class CheckScheduler implements AutoCloseable {
         operations.start(
                 new OperationRegistry.OperationRequest(
                         SelfCheck.KIND, title, null, CheckCoordinator.COORDINATOR.name(), Optional.empty(), null),
-                progress -> check.run(repair, progress));
+                progress -> check.run(repair ? RepairMode.FOLLOWERS : RepairMode.NONE, progress));
     }
 
     /**

@@ -98,8 +98,10 @@ final class CheckSession implements AutoCloseable {
     }
 
     private boolean isServing() {
-        NodeState state = service.status().state();
-        return state == NodeState.FOLLOWING || state == NodeState.LEADING;
+        NodeStatus status = service.status();
+        return status.state() == NodeState.FOLLOWING
+                || status.state() == NodeState.LEADING
+                || status.conditions().contains(NodeStatus.Condition.UNCONFIRMED);
     }
 
     void yieldToWaiters() {
@@ -113,7 +115,7 @@ final class CheckSession implements AutoCloseable {
     void reseed(Set<String> donors) throws InterruptedException, ExecutionException, TimeoutException {
         engine.restrictDonors().accept(donors);
         try {
-            service.reseed("the self-check found that the node's data differs from the majority")
+            service.reseed("the self-check found that the node's data differs")
                     .toCompletableFuture()
                     .get(IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             while (!isServing()) {

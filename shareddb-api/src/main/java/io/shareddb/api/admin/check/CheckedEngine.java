@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.check;
 
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.engine.check.Checksummer;
 import io.shareddb.log.history.ReadableHistory;
 import java.util.Set;
@@ -16,4 +17,5 @@ public record CheckedEngine(
         ReadableHistory history,
 
         Consumer<Set<String>> restrictDonors,
-        PendingDdlChecks pendingDdlChecks) {}
+        PendingDdlChecks pendingDdlChecks,
+        UnconfirmedTables unconfirmedTables) {}

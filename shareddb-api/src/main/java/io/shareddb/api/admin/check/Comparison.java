@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ final class Comparison {
 
     Comparison(
             ClusterView cluster,
+            Predicate<NodeView> included,
             CheckScope scope,
             Function<List<NodeView>, CheckCoordinator> coordinatorFactory,
             Progress progress) {
@@ -73,7 +75,7 @@ final class Comparison {
         this.coordinatorFactory = coordinatorFactory;
         this.progress = progress;
         for (NodeView node : dataNodes(cluster)) {
-            if (node.serves()) {
+            if (included.test(node)) {
                 nodes.add(node);
             } else {
                 skipped.add(new Skipped("node", node.id(), "the node is " + node.state()));

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.check;
 
+import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.engine.admin.ProblemException;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,7 +66,7 @@ final class DdlCheck {
         attempts++;
         CheckReport report;
         try {
-            report = check.compareInBackground(batch.scope());
+            report = check.compareInBackground(NodeView::serves, batch.scope());
         } catch (ProblemException e) {
             if (attempts == MAX_ATTEMPTS) {
                 check.recordFailure(TITLE, e);

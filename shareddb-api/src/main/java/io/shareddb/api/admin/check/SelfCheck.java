@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,15 @@ public final class SelfCheck {
     private final Supplier<Optional<CheckedEngine>> engine;
     private final BooleanSupplier supported;
     private final CheckLock lock = new CheckLock();
+
+    /** The nodes that a check may reseed if they differ from the majority. */
+    public enum RepairMode {
+        NONE,
+        /** Only followers, and only if the leader belongs to the majority. Clients have seen the leader's data. */
+        FOLLOWERS,
+        /** The leader too. Only an administrator can decide that. */
+        ALL
+    }
 
     /**
      * Creates the service without starting a check.
@@ -113,21 +123,21 @@ public final class SelfCheck {
      * Runs a full check and returns the operation's result. Any user may read that result, so it contains no table
      * names or values.
      */
-    public Map<String, String> run(boolean repair, Progress progress) throws Exception {
+    public Map<String, String> run(RepairMode repair, Progress progress) throws Exception {
         if (!lock.tryAcquire()) {
             throw new ProblemException(Problem.conflict("A self-check is already running."));
         }
         try {
             Optional<PendingDdlChecks.Batch> pendingDdl = pendingDdlChecks().flatMap(PendingDdlChecks::nextBatch);
-            Comparison comparison =
-                    new Comparison(monitor.view(), CheckScope.EVERYTHING, this::newCoordinator, progress);
+            Comparison comparison = new Comparison(
+                    monitor.view(), NodeView::serves, CheckScope.EVERYTHING, this::newCoordinator, progress);
             CheckReport report = comparison.run(clock);
             publish(TITLE, report);
             if (pendingDdl.isPresent() && report.skipped().isEmpty()) {
                 markChecked(pendingDdl.get().seq());
             }
-            if (repair && !report.differences().isEmpty()) {
-                report = repair(comparison, report, progress);
+            if (repair != RepairMode.NONE && !report.differences().isEmpty()) {
+                report = repair(comparison, report, repair, progress);
                 publish(TITLE, report);
             }
             return Map.of("outcome", report.outcome(), "summary", report.summary(), "endedAt", report.endedAt());
@@ -140,12 +150,30 @@ public final class SelfCheck {
     }
 
     /** Runs a background comparison, which is interrupted when a full check starts. */
-    CheckReport compareInBackground(CheckScope scope) throws InterruptedException {
+    CheckReport compareInBackground(Predicate<NodeView> included, CheckScope scope) throws InterruptedException {
         lock.enterBackground();
         try {
-            return new Comparison(monitor.view(), scope, this::newCoordinator, Progress.NONE).run(clock);
+            return new Comparison(monitor.view(), included, scope, this::newCoordinator, Progress.NONE).run(clock);
         } finally {
             lock.leaveBackground();
+        }
+    }
+
+    /** Interrupts a background comparison and waits for its end. Returns false while a full check runs. */
+    boolean preemptBackground() throws InterruptedException {
+        boolean acquired = lock.tryAcquire();
+        if (acquired) {
+            lock.release();
+        }
+        return acquired;
+    }
+
+    /** Runs one step on one node, in a session of its own. */
+    <T> T runOn(NodeView node, Step step, TypeReference<T> type) throws InterruptedException {
+        try (CheckCoordinator coordinator = newCoordinator(List.of(node))) {
+            return coordinator.runOn(node.id(), step, type);
+        } catch (CheckCoordinator.NodeException e) {
+            throw e.asProblem();
         }
     }
 
@@ -170,7 +198,8 @@ public final class SelfCheck {
         return new CheckCoordinator(members, nodes, participant);
     }
 
-    private CheckReport repair(Comparison comparison, CheckReport report, Progress progress) throws Exception {
+    private CheckReport repair(Comparison comparison, CheckReport report, RepairMode mode, Progress progress)
+            throws Exception {
         Optional<NodeView> successor = comparison.consistentNodes().stream()
                 .filter(node -> Boolean.TRUE.equals(node.votes()))
                 .findFirst();
@@ -185,6 +214,13 @@ public final class SelfCheck {
         List<String> names =
                 comparison.divergentNodes().stream().map(NodeView::id).toList();
         if (names.contains(String.valueOf(monitor.view().leader()))) {
+            if (mode == RepairMode.FOLLOWERS) {
+                return report.withRepairOutcome(
+                        "different",
+                        "Not repaired: the leader differs, and all followers may have made the same mistake.",
+                        List.of(),
+                        clock.instant());
+            }
             changes.switchover(successor.get(), false, progress);
         }
         Step step = new Step.Repair(
@@ -192,15 +228,15 @@ public final class SelfCheck {
         for (NodeView node : comparison.divergentNodes()) {
             progress.phase("Reseeding " + node.id());
             awaitHealthy(report.nodes());
-            try (CheckCoordinator coordinator = newCoordinator(List.of(node))) {
-                coordinator.runOnAll(step, new TypeReference<Boolean>() {});
-            } catch (CheckCoordinator.NodeException e) {
-                throw e.asProblem();
-            }
+            runOn(node, step, new TypeReference<Boolean>() {});
         }
         progress.cancellable(true);
         CheckReport recheck = new Comparison(
-                        awaitHealthy(report.nodes()), CheckScope.EVERYTHING, this::newCoordinator, progress)
+                        awaitHealthy(report.nodes()),
+                        NodeView::serves,
+                        CheckScope.EVERYTHING,
+                        this::newCoordinator,
+                        progress)
                 .run(clock);
         Set<String> unverified =
                 recheck.skipped().stream().map(CheckReport.Skipped::name).collect(Collectors.toSet());
@@ -294,7 +330,7 @@ public final class SelfCheck {
          * {@link #leaveBackground}, so it must not read the Raft log.
          */
         synchronized void enterBackground() throws InterruptedException {
-            if (held) {
+            if (held || backgroundThread != null) {
                 throw new InterruptedException("another self-check is running");
             }
             backgroundThread = Thread.currentThread();

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.engine.check.Buckets;
 import io.shareddb.engine.check.Checksummer;
 import io.shareddb.engine.check.ConsistentRead;
@@ -26,6 +27,8 @@ import java.util.concurrent.TimeoutException;
     @JsonSubTypes.Type(Step.FindChanged.class),
     @JsonSubTypes.Type(Step.Checksums.class),
     @JsonSubTypes.Type(Step.Samples.class),
+    @JsonSubTypes.Type(Step.ListUnconfirmed.class),
+    @JsonSubTypes.Type(Step.Confirm.class),
     @JsonSubTypes.Type(Step.Repair.class)
 })
 sealed interface Step {
@@ -109,6 +112,22 @@ sealed interface Step {
         @Override
         public Object run(CheckSession session) throws IOException {
             return session.consistentRead().samples(table, part);
+        }
+    }
+
+    /** Returns the tables that await a comparison with the leader. */
+    record ListUnconfirmed() implements Step {
+        @Override
+        public Object run(CheckSession session) {
+            return session.engine().unconfirmedTables().pending();
+        }
+    }
+
+    /** Records that the tables equal the leader's. See {@link UnconfirmedTables#confirm}. */
+    record Confirm(UnconfirmedTables.Pending compared) implements Step {
+        @Override
+        public Object run(CheckSession session) {
+            return session.engine().unconfirmedTables().confirm(compared);
         }
     }
 

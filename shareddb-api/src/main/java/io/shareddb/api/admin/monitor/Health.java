@@ -129,7 +129,8 @@ public record Health(String level, String sentence, String advice) {
                         + (node.copyPercent() == null
                                 ? ""
                                 : String.format(Locale.ROOT, " (%.0f%%)", node.copyPercent())));
-            case "STALLED" -> remarks.add(node.id() + " has not finished its current transaction");
+            case "STALLED" ->
+                remarks.add((node.awaitsConfirmation() ? Takeover.UNCONFIRMED : Takeover.STALLED).describe(node.id()));
             case "DRAINING" -> remarks.add(node.id() + " is drained");
             case "STOPPED" -> remarks.add(node.id() + " is stopped");
             case "FAILED" -> remarks.add(node.id() + " has failed");
@@ -179,6 +180,10 @@ public record Health(String level, String sentence, String advice) {
                         && node.lagSeconds() != null
                         && node.lagSeconds() < Takeover.LAG_THRESHOLD_SECONDS)) {
             return "Writes wait until a new leader is elected, which takes a few seconds.";
+        }
+        if (engines.stream().anyMatch(NodeView::awaitsConfirmation)) {
+            return "Only the former leader is known to have the rows of a schema change. Start it. If it is lost, see"
+                    + " docs/explanation/schema-changes.md.";
         }
         return engines.stream().anyMatch(node -> node.conditions().contains(Condition.HALTED))
                         && engines.stream().noneMatch(node -> node.serves() || node.isStillApplying())

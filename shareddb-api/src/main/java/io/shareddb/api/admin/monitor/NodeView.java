@@ -131,12 +131,19 @@ public record NodeView(
 
     /** Returns whether this voter could take over once its applier has finished its work. */
     public boolean catchesUp() {
-        return takeover == Takeover.LAGGING || (takeover == Takeover.STALLED && isStillApplying());
+        return takeover == Takeover.LAGGING
+                || takeover == Takeover.UNCONFIRMED
+                || (takeover == Takeover.STALLED && isStillApplying());
     }
 
     /** Returns whether the applier is stalled without having failed. */
     boolean isStillApplying() {
-        return hasState(NodeState.STALLED) && !conditions.contains(Condition.HALTED);
+        return hasState(NodeState.STALLED) && !conditions.contains(Condition.HALTED) && !awaitsConfirmation();
+    }
+
+    /** Returns whether the node follows, but has a table that the leader must compare with its own. */
+    public boolean awaitsConfirmation() {
+        return reachable() && conditions.contains(Condition.UNCONFIRMED);
     }
 
     /** Returns whether the node is reachable and is the leader. */

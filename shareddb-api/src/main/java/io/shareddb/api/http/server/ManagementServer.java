@@ -194,7 +194,7 @@ public final class ManagementServer implements AutoCloseable {
      * leader.
      */
     private boolean canServeReads(Member member, NodeStatus status) {
-        boolean servesReads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.readable();
+        boolean servesReads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.answersReads();
         DiskStatus disk = status.disk();
         return servesReads
                 && (disk == null || disk.level() != DiskLevel.FAILED)

@@ -4,6 +4,7 @@ import io.shareddb.api.admin.check.CheckCoordinator;
 import io.shareddb.api.admin.check.CheckParticipant;
 import io.shareddb.api.admin.check.CheckReport;
 import io.shareddb.api.admin.check.SelfCheck;
+import io.shareddb.api.admin.check.SelfCheck.RepairMode;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
@@ -50,7 +51,12 @@ public final class CheckEndpoints implements EndpointGroup {
         boolean repair = request.json().path("repair").asBoolean();
         String title = repair ? "Self-check with repair" : "Self-check";
         return operations.previewOrStart(
-                request, check.preview(repair), SelfCheck.KIND, title, null, progress -> check.run(repair, progress));
+                request,
+                check.preview(repair),
+                SelfCheck.KIND,
+                title,
+                null,
+                progress -> check.run(repair ? RepairMode.ALL : RepairMode.NONE, progress));
     }
 
     /** Returns the newest report of all reachable nodes. */

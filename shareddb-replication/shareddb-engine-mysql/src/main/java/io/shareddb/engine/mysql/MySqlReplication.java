@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql;
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.mysql.capture.Capture;
 import io.shareddb.engine.mysql.capture.CaptureConfig;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -97,6 +98,11 @@ public final class MySqlReplication implements EngineReplication {
     @Override
     public RelayAddress relayAddress() {
         return relay.address();
+    }
+
+    @Override
+    public void beforeDdl(Consumer<AppliedDdl> listener) {
+        relay.setDdlListener(listener);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql;
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.relay.BinlogServer;
@@ -19,6 +20,7 @@ import java.net.NetworkInterface;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
     private final ReadableHistory history;
     private final EventLoopGroup eventLoops;
     private final RelayGate gate = new RelayGate(System::nanoTime);
+    private volatile Consumer<AppliedDdl> ddlListener = ddl -> {};
     private @Nullable BinlogServer relay; // guarded by this
     private String boundHost = ""; // guarded by this
 
@@ -81,6 +84,15 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
         } catch (IOException e) {
             throw new EngineException("cannot listen for the engine: " + e.getMessage(), e);
         }
+    }
+
+    void setDdlListener(Consumer<AppliedDdl> listener) {
+        ddlListener = listener;
+    }
+
+    @Override
+    public void beforeSending(AppliedDdl ddl) {
+        ddlListener.accept(ddl);
     }
 
     RelayGate gate() {

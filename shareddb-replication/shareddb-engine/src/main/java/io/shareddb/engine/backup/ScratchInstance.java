@@ -1,6 +1,7 @@
 package io.shareddb.engine.backup;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -25,8 +27,18 @@ public interface ScratchInstance extends AutoCloseable {
      *
      * @param from the position before the first transaction, as {@link EnginePosition#text}
      * @param to the position after the last transaction, {@code toSeq}
+     * @param ddlListener receives each schema change that a replay executes as a statement, on any thread
      */
-    record HistoryRange(ReadableHistory history, String from, EnginePosition to, long toSeq) {}
+    record HistoryRange(
+            ReadableHistory history, String from, EnginePosition to, long toSeq, Consumer<AppliedDdl> ddlListener) {
+        public HistoryRange(ReadableHistory history, String from, EnginePosition to, long toSeq) {
+            this(history, from, to, toSeq, ddl -> {});
+        }
+
+        public HistoryRange withDdlListener(Consumer<AppliedDdl> listener) {
+            return new HistoryRange(history, from, to, toSeq, listener);
+        }
+    }
 
     /**
      * Loads a dump, and reads {@code dump} to its end.

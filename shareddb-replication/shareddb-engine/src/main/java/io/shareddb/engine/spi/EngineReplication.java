@@ -4,11 +4,13 @@ import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.history.LogHistory;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The connections between a node's engine and its log: the capture on a leader and the relay on a follower.
@@ -38,6 +40,12 @@ public interface EngineReplication extends CaptureSessionFactory, AutoCloseable 
      * May block on a DNS lookup.
      */
     RelayAddress relayAddress();
+
+    /**
+     * Sets the listener that the relay calls before it sends a schema change. The listener may block. If it throws an
+     * exception, the engine does not receive the change yet. A family that replicates no statements never calls it.
+     */
+    default void beforeDdl(Consumer<AppliedDdl> listener) {}
 
     /** Returns the timings of the latest capture session, or empty before the first session. */
     Optional<CommitTimings> timings();

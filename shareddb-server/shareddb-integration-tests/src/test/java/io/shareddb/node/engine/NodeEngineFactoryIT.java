@@ -26,7 +26,8 @@ class NodeEngineFactoryIT {
     @Test
     void plannedRebuildNeverReplacesExistingData(@TempDir Path directory) throws Exception {
         NodeLayout layout = new NodeLayout(directory);
-        LocalNode local = LocalNode.open(new FileStateStore(directory), "node1");
+        FileStateStore store = new FileStateStore(directory);
+        LocalNode local = LocalNode.open(store, "node1");
         Membership plan = new Membership(
                 "new",
                 "shop",
@@ -37,12 +38,12 @@ class NodeEngineFactoryIT {
         NodeEngineFactory factory = new NodeEngineFactory(
                 NodeConfig.read(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1"), Map.of()), layout);
         Files.createDirectory(layout.rebuild());
-        assertThatThrownBy(() -> factory.rebuildIfPlanned(plan, local, status -> {}))
+        assertThatThrownBy(() -> factory.rebuildIfPlanned(plan, local, store, status -> {}))
                 .hasMessageContaining("needs REBUILD_FROM");
         assertThat(layout.rebuild()).exists();
         Path table = Files.writeString(Files.createDirectory(layout.data()).resolve("table"), "rows");
 
-        factory.rebuildIfPlanned(plan, local, status -> {});
+        factory.rebuildIfPlanned(plan, local, store, status -> {});
 
         assertThat(table).hasContent("rows");
         assertThat(layout.rebuild()).doesNotExist();

@@ -33,6 +33,7 @@ record SelfCheckScenario(TestCluster cluster) {
             differencesAreShownDownToTheRow(leader);
             writers.stop();
         }
+        automaticRepairSparesTheLeader();
         JsonNode repaired = check(true);
         assertThat(repaired.path("outcome").asText()).as("%s", repaired).isEqualTo("repaired");
         assertThat(repaired.path("repaired")).extracting(JsonNode::asText).containsExactly("node" + (leader + 1));
@@ -109,6 +110,18 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(differences.at("/0/rows/1/versions/" + node + "/count")).hasToString("0");
         assertThat(differences.at("/1/rows/0/versions/" + node + "/count")).hasToString("3");
         Poll.until("the cluster's health reports the difference", TIMEOUT, () -> health().contains("self-check"));
+    }
+
+    private void automaticRepairSparesTheLeader() throws Exception {
+        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':'1s','CHECK_REPAIR':'true'}")
+                        .status())
+                .isEqualTo(200);
+        Poll.until("a scheduled check has run", TIMEOUT, () -> api().get("/v1/check")
+                .text()
+                .contains("Not repaired: the leader differs"));
+        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':null,'CHECK_REPAIR':null}")
+                        .status())
+                .isEqualTo(200);
     }
 
     private void scheduleStartsACheck() throws Exception {

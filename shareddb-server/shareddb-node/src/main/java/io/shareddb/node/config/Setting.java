@@ -441,7 +441,7 @@ public enum Setting {
     CHECK_REPAIR(
             Group.SELF_CHECK,
             "false",
-            "Whether a scheduled self-check reseeds nodes that differ from the majority.",
+            "Whether a scheduled self-check reseeds followers that differ from the leader and the majority.",
             "true",
             "false"),
     DB_APPNAME(

@@ -8,6 +8,8 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RebuildPoint;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
@@ -15,6 +17,7 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.PreviousOwner;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineOwner;
 import io.shareddb.engine.spi.EngineProvider;
@@ -98,7 +101,8 @@ public final class NodeEngineFactory {
      * @param statusListener receives a description of the progress, on any thread
      * @throws RebuildException if the state cannot be reached
      */
-    public void rebuildIfPlanned(Membership membership, LocalNode local, Consumer<String> statusListener)
+    public void rebuildIfPlanned(
+            Membership membership, LocalNode local, StateStore store, Consumer<String> statusListener)
             throws IOException, InterruptedException {
         RebuildPoint point = membership.rebuild();
         if (point == null
@@ -124,13 +128,29 @@ public final class NodeEngineFactory {
         new Rebuild(source, point, layout.rebuild(), statusListener).run(seed -> {
             provider.deleteScratchLeftovers(layout.scratch());
             Files.createDirectories(work);
-            installation().rebuild(config.engine(), resources, seed);
+            installation()
+                    .rebuild(
+                            config.engine(),
+                            resources,
+                            local.id().equals(membership.adopted()) ? seed : asFollower(seed, store));
             statusListener.accept("rebuilding: syncing the files");
             Folders.forceRecursively(work.resolve("data"));
             Folders.replace(layout.data(), work.resolve("data"));
             Folders.delete(work);
         });
         log.info("{} has rebuilt transaction {} of the cluster {}", config.nodeName(), point.seq(), point.cluster());
+    }
+
+    /** Makes the first leader compare the tables whose rows this node computes itself during the replay. */
+    private static EngineInstallation.Seed asFollower(EngineInstallation.Seed seed, StateStore store) {
+        UnconfirmedTables unconfirmed = new UnconfirmedTables(store, () -> {});
+        // The changes precede the new cluster's history.
+        Consumer<AppliedDdl> listener = ddl -> unconfirmed.add(new AppliedDdl(0, ddl.tables(), ddl.reproducible()));
+        return new EngineInstallation.Seed(
+                seed.backup(),
+                seed.replay().map(range -> range.withDdlListener(listener)),
+                seed.taskContext(),
+                seed.replayProgress());
     }
 
     /** Stores the engine's previous owner, which this node replaces if it joins or forms a cluster with this engine. */

@@ -278,6 +278,7 @@ public final class ClusterMember implements AutoCloseable {
                 status = setRole::status;
             } else {
                 NodeRole nodeRole = new NodeRole(dependencies, roleSettings(config), thread);
+                replication.get().beforeDdl(nodeRole.unconfirmedTables()::add);
                 role = nodeRole;
                 status = new RoleStatus(nodeRole, dependencies, staleReadPolicy)::status;
             }
@@ -636,10 +637,17 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the self-check's view of the engine, or empty on a witness or if the family has no self-check. */
     public Optional<CheckedEngine> checkedEngine() {
+        if (!(role instanceof NodeRole nodeRole)) {
+            return Optional.empty();
+        }
         return capabilities()
                 .checksummer()
-                .map(checksummer ->
-                        new CheckedEngine(checksummer, history, donors -> allowedDonors = donors, pendingDdlChecks));
+                .map(checksummer -> new CheckedEngine(
+                        checksummer,
+                        history,
+                        donors -> allowedDonors = donors,
+                        pendingDdlChecks,
+                        nodeRole.unconfirmedTables()));
     }
 
     /** Returns false if this node has an engine whose family has no self-check. */
@@ -813,6 +821,10 @@ public final class ClusterMember implements AutoCloseable {
                 .map(source -> (out, progress) -> source.writeTo(out, done -> {
                     if (isBecomingLeader()) {
                         throw new EngineException(localId + " cannot provide a copy while it is becoming the leader");
+                    }
+                    if (role instanceof NodeRole nodeRole
+                            && !nodeRole.unconfirmedTables().isEmpty()) {
+                        throw new EngineException(localId + " cannot provide a copy while a table is unconfirmed");
                     }
                     progress.accept(done);
                 }));

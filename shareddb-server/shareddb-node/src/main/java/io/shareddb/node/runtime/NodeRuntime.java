@@ -389,7 +389,7 @@ public final class NodeRuntime implements AutoCloseable {
                     reason -> member.setWaitReason(engineProbe.statusReason().orElse(reason)));
             engineProbe.close();
             if (!isWitness()) {
-                engineFactory.rebuildIfPlanned(membership, local, progress -> rebuildProgress = progress);
+                engineFactory.rebuildIfPlanned(membership, local, store, progress -> rebuildProgress = progress);
                 rebuildProgress = "";
             }
             Optional<EngineProcess> engine = isWitness()
@@ -454,7 +454,10 @@ public final class NodeRuntime implements AutoCloseable {
                 ? current.writable()
                 : current.servesAsFollower(
                         member.get().map(ClusterMember::peers).orElse(List.of()));
-        return serving && initialData.isComplete() && (current.readable() || isWitness()) && current.leader() != null;
+        return serving
+                && initialData.isComplete()
+                && (current.answersReads() || isWitness())
+                && current.leader() != null;
     }
 
     private boolean isWitness() {

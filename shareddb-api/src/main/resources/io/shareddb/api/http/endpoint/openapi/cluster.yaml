@@ -230,7 +230,7 @@ components:
         busy: {type: boolean, description: "Whether the node recovers, copies or rebuilds its data."}
         takeover:
           type: [string, "null"]
-          enum: [ready, lagging, stalled, starting, reseeding, drained, failed, unreachable, null]
+          enum: [ready, lagging, stalled, unconfirmed, starting, reseeding, drained, failed, unreachable, null]
           description: Whether this voting follower could replace the leader promptly, or the reason why it could not.
         address: {type: string}
         clientAddress: {type: string}

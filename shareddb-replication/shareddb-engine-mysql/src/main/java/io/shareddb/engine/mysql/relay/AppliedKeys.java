@@ -62,24 +62,28 @@ final class AppliedKeys {
 
     private <K, V> List<V> cached(Map<K, List<V>> results, K lookup, Function<Catalog<RuntimeException>, List<V>> read)
             throws IOException {
+        if (!results.containsKey(lookup)) {
+            results.put(lookup, query(session -> read.apply(Catalog.of(session))));
+        }
+        return results.getOrDefault(lookup, List.of());
+    }
+
+    /** Runs {@code read} once the engine has applied the last schema change, and keeps the connection alive. */
+    <T> T query(Function<AdminSession, T> read) throws IOException {
         try {
             while (awaited != null) {
                 keepAlive.flush();
                 awaited = progress.awaitApplied(awaited, Duration.ofSeconds(1)) ? null : awaited;
             }
-            if (!results.containsKey(lookup)) {
-                FutureTask<List<V>> query = new FutureTask<>(() -> {
-                    try (AdminSession session =
-                            AdminSession.open(progress.access().administration())) {
-                        return read.apply(Catalog.of(session));
-                    }
-                });
-                DaemonThreads.start("relay-keys", query);
-                results.put(lookup, await(query));
-            }
-            return results.getOrDefault(lookup, List.of());
+            FutureTask<T> query = new FutureTask<>(() -> {
+                try (AdminSession session = AdminSession.open(progress.access().administration())) {
+                    return read.apply(session);
+                }
+            });
+            DaemonThreads.start("relay-keys", query);
+            return await(query);
         } catch (EngineException | ExecutionException e) { // The engine reconnects, and receives the transaction again.
-            throw new IOException("cannot read the keys of " + lookup, e);
+            throw new IOException("cannot read the engine's catalog", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();

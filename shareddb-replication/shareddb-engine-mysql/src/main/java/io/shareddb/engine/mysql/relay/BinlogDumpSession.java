@@ -232,6 +232,9 @@ final class BinlogDumpSession implements Runnable {
             awaitReadyForDdl(events, out);
         }
         awaitAdmission(transaction.seq(), events, out);
+        if (isDdl) {
+            DdlInspector.inspect(transaction, events.keys()).ifPresent(progress::beforeSending);
+        }
         sentPosition = sentPosition.plus(transaction.transactionId());
         unsyncedDdlPosition = isDdl ? sentPosition : unsyncedDdlPosition;
         if (merge) {

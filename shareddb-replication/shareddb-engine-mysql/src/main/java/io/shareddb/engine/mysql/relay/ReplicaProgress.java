@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.relay;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
@@ -43,6 +44,9 @@ public interface ReplicaProgress {
     default boolean acceptsMergedTransactions() {
         return false;
     }
+
+    /** Reports a schema change that has been admitted, before the engine receives it. */
+    default void beforeSending(AppliedDdl ddl) {}
 
     /** Reports that the engine has applied all DDL that it has received, so that the DDL can be made durable. */
     default void onDdlApplied() {}

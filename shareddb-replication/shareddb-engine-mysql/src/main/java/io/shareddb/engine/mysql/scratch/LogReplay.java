@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.backup.ScratchInstance.HistoryRange;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -29,13 +30,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replays transactions into an engine outside the cluster through the engine's own applier, as on a follower. The
  * calling thread reads no log file, so it can safely be interrupted.
  */
 public record LogReplay(HistoryRange range) {
+    private static final Logger log = LoggerFactory.getLogger(LogReplay.class);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_RECORD_BYTES = 4096;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -68,7 +73,7 @@ public record LogReplay(HistoryRange range) {
     public void apply(MySqlFlavor flavor, EngineAccess access, TaskContext taskContext, LongConsumer progress)
             throws IOException {
         MySqlAdministration engine = flavor.administer(access);
-        BoundedApplier applier = new BoundedApplier(engine, access, range.toSeq());
+        BoundedApplier applier = new BoundedApplier(engine, access, range.toSeq(), range.ddlListener());
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay = new BinlogServer(
                 RelayConfig.onLoopback(), flavor, range.history(), applier, loop, new SecureRandom())) {
@@ -121,11 +126,24 @@ public record LogReplay(HistoryRange range) {
     }
 
     /** Stops the relay from sending any transaction after {@code lastSeq}. */
-    private record BoundedApplier(MySqlAdministration engine, EngineAccess access, long lastSeq)
+    private record BoundedApplier(
+            MySqlAdministration engine, EngineAccess access, long lastSeq, Consumer<AppliedDdl> ddlListener)
             implements ReplicaProgress {
         @Override
         public boolean awaitApplied(EnginePosition position, Duration timeout) {
             return engine.awaitApplied(position, timeout);
+        }
+
+        @Override
+        public void beforeSending(AppliedDdl ddl) {
+            ddlListener.accept(ddl);
+            if (!ddl.reproducible()) {
+                log.warn(
+                        "a replayed schema change may compute other rows than it did on the leader;"
+                                + " a backup from after the change has the exact rows: seq={} tables={}",
+                        ddl.seq(),
+                        ddl.tables());
+            }
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.EngineState;
+import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.capture.Capture;
@@ -30,7 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +46,7 @@ final class ReplicationFixture implements AutoCloseable {
 
     private final Path directory;
 
+    final Set<String> distrustedTables = ConcurrentHashMap.newKeySet();
     final MySqlFlavor flavor;
     final ExecutorService logThread = Executors.newSingleThreadExecutor();
     final EventLoopGroup group = EventLoops.start(2, "test");
@@ -114,6 +118,13 @@ final class ReplicationFixture implements AutoCloseable {
             @Override
             public EngineAccess access() {
                 return Objects.requireNonNull(follower.get()).process().access();
+            }
+
+            @Override
+            public void beforeSending(AppliedDdl ddl) {
+                if (!ddl.reproducible()) {
+                    distrustedTables.addAll(ddl.tables());
+                }
             }
 
             @Override

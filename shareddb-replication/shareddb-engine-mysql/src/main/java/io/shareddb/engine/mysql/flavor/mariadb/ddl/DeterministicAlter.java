@@ -163,8 +163,8 @@ final class DeterministicAlter {
         }
         block.addIf(usesSequence(), () -> block.addDynamic(UNLOCK));
         block.addConcatenated(
-                block.literal(
-                        allSettings + (alter.hasIgnore() ? "ALTER IGNORE TABLE " : "ALTER TABLE ") + alter.table()),
+                block.literal(allSettings + "ALTER " + AlterTable.SAME_ORDER
+                        + (alter.hasIgnore() ? " IGNORE TABLE " : " TABLE ") + alter.table()),
                 alter.items().stream().map(this::finalItem).collect(Collectors.joining(",", "CONCAT_WS(', ',", ")")),
                 block.literal(alter.partitioning()));
     }

@@ -1,0 +1,121 @@
+package io.shareddb.api.admin.check;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
+import io.shareddb.cluster.role.reconcile.UnconfirmedTables.Pending;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.io.FailureText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares each follower's {@link UnconfirmedTables} with the leader's, and reseeds a follower that differs. No
+ * majority is asked, because clients have seen the leader's rows. Not thread-safe; methods block.
+ */
+final class Confirmation {
+    private static final Logger log = LoggerFactory.getLogger(Confirmation.class);
+
+    /** A table that cannot be compared this often is copied instead, such as a MyISAM table that keeps changing. */
+    private static final int MAX_INCONCLUSIVE = 10;
+
+    private enum Outcome {
+        CONFIRMED,
+        UNDECIDED,
+        NEEDS_COPY
+    }
+
+    private record Attempt(String node, long seq) {}
+
+    private final SelfCheck check;
+    private final ClusterMonitor monitor;
+    private final Map<Attempt, Integer> inconclusive = new HashMap<>();
+
+    Confirmation(SelfCheck check, ClusterMonitor monitor) {
+        this.check = check;
+        this.monitor = monitor;
+    }
+
+    void runIfDue() {
+        List<NodeView> followers = monitor.isLeader() && check.isSupported()
+                ? monitor.view().nodes().stream()
+                        .filter(NodeView::awaitsConfirmation)
+                        .toList()
+                : List.of();
+        if (followers.isEmpty()) {
+            inconclusive.clear();
+        }
+        try {
+            if (followers.isEmpty() || !check.preemptBackground()) {
+                return;
+            }
+            List<NodeView> differing = new ArrayList<>();
+            for (NodeView follower : followers) {
+                if (compare(follower) == Outcome.NEEDS_COPY) {
+                    differing.add(follower);
+                }
+            }
+            // The voters reseed one at a time, so that the rest keep their data if the leader is lost.
+            if (!differing.isEmpty()
+                    && monitor.view().nodes().stream()
+                            .filter(Confirmation::isVoter)
+                            .noneMatch(node -> node.hasState(NodeState.RESEEDING))) {
+                reseed(differing.stream()
+                        .filter(Confirmation::isVoter)
+                        .findFirst()
+                        .orElse(differing.get(0)));
+            }
+        } catch (ProblemException | InterruptedException e) { // A full check interrupts this one.
+            log.info("cannot confirm the followers' tables yet: {}", FailureText.of(e));
+        }
+    }
+
+    private static boolean isVoter(NodeView node) {
+        return Boolean.TRUE.equals(node.votes());
+    }
+
+    private Outcome compare(NodeView follower) throws InterruptedException {
+        Pending pending = check.runOn(follower, new Step.ListUnconfirmed(), new TypeReference<>() {});
+        if (pending.tables().isEmpty()) {
+            return Outcome.CONFIRMED;
+        }
+        CheckScope scope = new CheckScope(
+                pending.tables().stream().map(CheckScope::rowsKey).collect(Collectors.toSet()));
+        CheckReport report =
+                check.compareInBackground(node -> node.leads() || node.id().equals(follower.id()), scope);
+        if (!report.nodes().contains(follower.id())) {
+            return Outcome.UNDECIDED; // The follower has failed, or is still executing the statement.
+        }
+        if (!report.differences().isEmpty()) {
+            return Outcome.NEEDS_COPY;
+        }
+        if (report.skipped().stream().anyMatch(skipped -> !skipped.kind().equals("node"))) {
+            int attempts = inconclusive.merge(new Attempt(follower.id(), pending.seq()), 1, Integer::sum);
+            return attempts < MAX_INCONCLUSIVE ? Outcome.UNDECIDED : Outcome.NEEDS_COPY;
+        }
+        if (!check.runOn(follower, new Step.Confirm(pending), new TypeReference<Boolean>() {})) {
+            return Outcome.UNDECIDED;
+        }
+        log.info("{} has the leader's rows after a schema change: seq={}", follower.id(), pending.seq());
+        return Outcome.CONFIRMED;
+    }
+
+    private void reseed(NodeView follower) throws InterruptedException {
+        monitor.recordEvent(
+                SelfCheck.KIND,
+                "warn",
+                follower.id(),
+                DdlCheck.TITLE + " reseeds " + follower.id(),
+                "An altered table differs from the leader's, or cannot be compared. Create a backup now, because a"
+                        + " restore that replays the schema change may compute other rows too.");
+        check.runOn(follower, new Step.Repair(Set.of()), new TypeReference<Boolean>() {});
+    }
+}

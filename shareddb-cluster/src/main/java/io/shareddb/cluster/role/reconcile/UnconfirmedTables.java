@@ -1,0 +1,117 @@
+package io.shareddb.cluster.role.reconcile;
+
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.check.AppliedDdl;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The tables for which this node's engine has computed rows that may differ from the leader's. While there are any, the
+ * node serves no local reads, provides no copies and does not lead. Thread-safe; changes are durable when they return.
+ */
+public final class UnconfirmedTables {
+    private static final String DOCUMENT_NAME = "unconfirmed";
+    private static final Pending NONE = new Pending(0, Set.of());
+
+    /**
+     * The tables that await a comparison.
+     *
+     * @param seq the last schema change that named one of them
+     * @param tables the keys of all their names, as in {@link AppliedDdl}
+     */
+    public record Pending(long seq, Set<String> tables) {
+        public Pending {
+            tables = Set.copyOf(tables);
+        }
+    }
+
+    private final StateStore store;
+    private final Runnable onChange;
+    private volatile Pending pending; // Written only under this object's lock.
+
+    /**
+     * Loads the saved state.
+     *
+     * @param onChange called after each change, on any thread; must not block
+     */
+    public UnconfirmedTables(StateStore store, Runnable onChange) {
+        this.store = store;
+        this.onChange = onChange;
+        this.pending = store.readRecord(DOCUMENT_NAME, Pending.class, "restore the file")
+                .orElse(NONE);
+    }
+
+    public boolean isEmpty() {
+        return pending.tables().isEmpty();
+    }
+
+    public Pending pending() {
+        return pending;
+    }
+
+    /** Records a schema change. Even a reproducible one can move unconfirmed rows to another name. */
+    public synchronized void add(AppliedDdl ddl) {
+        if (!ddl.reproducible() || !Collections.disjoint(ddl.tables(), pending.tables())) {
+            Set<String> tables = new HashSet<>(pending.tables());
+            tables.addAll(ddl.tables());
+            save(new Pending(Math.max(pending.seq(), ddl.seq()), tables));
+        }
+    }
+
+    /** Confirms all tables, unless a schema change has arrived since {@code compared} was read. */
+    public synchronized boolean confirm(Pending compared) {
+        if (pending.equals(compared)) {
+            clear();
+        }
+        return isEmpty();
+    }
+
+    /** Forgets all tables, because the engine's data has been replaced. */
+    public synchronized void clear() {
+        save(NONE);
+    }
+
+    private void save(Pending next) {
+        if (!next.equals(pending)) {
+            store.writeRecord(DOCUMENT_NAME, next);
+            pending = next;
+            onChange.run();
+        }
+    }
+
+    /**
+     * Returns whether the rows of {@code self} must become the cluster's, because every other member reports that it
+     * lacks the original rows too. Among several unconfirmed voters, the one with the lowest ID is chosen.
+     */
+    public static boolean isBestCopy(NodeId self, Members members, List<PeerStatus> peers) {
+        Set<NodeId> others = new HashSet<>(members.all());
+        others.remove(self);
+        for (PeerStatus peer : peers) {
+            NodeId id = peer.member().id();
+            boolean precedes = members.isVoter(id) && id.compareTo(self) < 0;
+            Optional<NodeStatus> status = Optional.ofNullable(peer.lastKnown()).filter(last -> peer.reachable());
+            if (peer.member().kind() == NodeKind.WITNESS
+                    || status.filter(current -> hasNoBetterCopy(current, precedes))
+                            .isPresent()) {
+                others.remove(id);
+            }
+        }
+        return members.isVoter(self) && others.isEmpty();
+    }
+
+    private static boolean hasNoBetterCopy(NodeStatus peer, boolean precedes) {
+        return peer.state() == NodeState.RESEEDING
+                || (peer.conditions().contains(Condition.HALTED) && !peer.readable())
+                || (peer.conditions().contains(Condition.UNCONFIRMED) && !precedes);
+    }
+}
