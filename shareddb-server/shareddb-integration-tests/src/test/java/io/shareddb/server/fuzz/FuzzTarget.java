@@ -12,6 +12,7 @@ import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.sql.DdlParser;
+import io.shareddb.engine.mysql.sql.MemoryTables;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.FormatDescriptionEvent;
@@ -92,7 +93,7 @@ enum FuzzTarget {
                     StatementClassifier.classifyLong(sql, escapes, true),
                     POLICY.findRefusal(sql, escapes));
             try {
-                unused = List.of(DdlParser.parse(sql, escapes), DdlParser.containsDefinition(sql, escapes));
+                unused = List.of(DdlParser.parse(sql, escapes), MemoryTables.isRequestedIn(sql, escapes));
             } catch (TextTooLargeException refused) {
                 assertThat(refused).message().isNotBlank();
             }

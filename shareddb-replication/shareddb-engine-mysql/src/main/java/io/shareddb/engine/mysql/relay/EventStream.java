@@ -152,7 +152,7 @@ final class EventStream {
         ByteBuf event = cursor.head();
         HiddenSql sql = new HiddenSql(
                 text.toString(StandardCharsets.ISO_8859_1), cursor.length() > EventCursor.MAX_STATEMENT_BYTES);
-        if ((mariaDb && sql.isForgeable())
+        if ((mariaDb && (sql.isForgeable() || sql.grantsRoleToCurrentUser()))
                 || sql.revealsQuery(
                         ClientCharset.of(QueryEvent.charset(event).name()),
                         !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES),

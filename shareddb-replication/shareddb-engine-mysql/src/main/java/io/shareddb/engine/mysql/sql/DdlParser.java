@@ -42,11 +42,6 @@ public final class DdlParser {
     /** The alias that identifies a statement wrapped by {@link #wrapInCondition}. */
     private static final String CHECKED_ALIAS = "SHAREDDB_CHECKED";
 
-    private static final HintScanner DEFINITION_HINTS =
-            new HintScanner(List.of("create", "alter", "rename", "grant", "revoke"));
-    private static final Set<String> MODIFIERS =
-            Set.of("OR", "REPLACE", "ONLINE", "IGNORE", "UNIQUE", "FULLTEXT", "SPATIAL", "VECTOR");
-
     private DdlParser() {}
 
     /** The position of a DDL statement in its text, which determines how much can be known before it runs. */
@@ -388,27 +383,15 @@ public final class DdlParser {
         };
     }
 
-    /**
-     * Returns whether {@code sql} defines a permanent table, an index, a database or an account, or changes privileges.
-     * The text may have any length.
-     */
-    public static boolean containsDefinition(CharSequence sql, boolean backslashEscapes) {
-        if (!DEFINITION_HINTS.occursIn(sql)) {
-            return false;
-        }
-        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
-        boolean afterVerb = false;
-        boolean mayBeVerb = true;
-        while (tokens.advance() != SqlTokens.Kind.END) {
-            if ((mayBeVerb && (tokens.is("GRANT") || tokens.is("REVOKE")))
-                    || (afterVerb && !tokens.is("VIEW") && OBJECT_TYPES.stream().anyMatch(tokens::is))) {
-                return true;
+    /** Returns the offset of the first statement that defines a stored program, or the text's length if none does. */
+    public static int startOfFirstProgram(String sql, boolean backslashEscapes) {
+        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        for (int index = 0; index < tokens.size(); index = tokens.endOfStatement(index) + 1) {
+            if (PROGRAM_TYPES.contains(objectKind(tokens, index))) {
+                return tokens.get(index).begin();
             }
-            afterVerb = (mayBeVerb && (tokens.is("CREATE") || tokens.is("ALTER") || tokens.is("RENAME")))
-                    || (afterVerb && MODIFIERS.stream().anyMatch(tokens::is));
-            mayBeVerb = !tokens.is("SHOW") && !tokens.isSymbol('.');
         }
-        return false;
+        return sql.length();
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +36,6 @@ public enum DdlSetting {
     /** Returns the variable's name in lower case. */
     public String variable() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    /**
-     * Returns a regular expression for the DDL constructs that depend on this variable, or empty if the dependency is
-     * not visible in the text.
-     */
-    public Optional<String> usagePattern() {
-        return Optional.ofNullable(usagePattern).map(Pattern::pattern);
     }
 
     /** Returns whether {@code code}, a text without strings and comments, depends on this variable. */

@@ -4,8 +4,6 @@ import io.shareddb.engine.mysql.sql.SqlTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,19 +57,6 @@ public record DefaultExpression(List<Part> parts) {
     /** Returns whether another engine could compute a different value. */
     public boolean isNondeterministic() {
         return parts.stream().anyMatch(part -> part.source() != Source.TEXT && part.source() != Source.NAME);
-    }
-
-    /**
-     * Returns a regular expression that finds {@linkplain #isNondeterministic nondeterministic} parts in a text without
-     * string literals.
-     */
-    static String nondeterministicRegex() {
-        return "@|\\b(VALUE\\s+FOR|" + String.join("|", new TreeSet<>(NILADIC_FUNCTIONS)) + ")\\b|\\b(RAND|"
-                + Stream.of(SESSION_FUNCTIONS, SEQUENCE_FUNCTIONS, PER_ROW_FUNCTIONS)
-                        .flatMap(Set::stream)
-                        .sorted()
-                        .collect(Collectors.joining("|"))
-                + ")\\s*[(]";
     }
 
     /**

@@ -4,30 +4,9 @@ import io.shareddb.engine.mysql.sql.SqlTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/**
- * Finds the sources of {@code PREPARE} and {@code EXECUTE IMMEDIATE} statements that may alter a table at run time.
- * Stateless.
- */
+/** Finds the sources of {@code PREPARE} and {@code EXECUTE IMMEDIATE} statements. Stateless. */
 public final class DynamicSql {
-    /** A regular expression that matches strings, quoted names and non-executable comments. */
-    public static final String QUOTED =
-            "(?s)(['\"])(?:\\\\.|(?!\\1).)*+\\1|`[^`]*`|/[*](?!M?!).*?[*]/|(?:[#]|--\\s)[^\\n]*";
-
-    /**
-     * A regular expression that matches a {@linkplain AlterTable#isNondeterministic nondeterministic} {@code ALTER
-     * TABLE}. Each match of {@link #QUOTED} must first be replaced with a word.
-     */
-    public static final String NONDETERMINISTIC_ALTER = "(?is)ALTER\\s+(ONLINE\\s+)?(IGNORE\\s|.*\\bADD\\b("
-            + "(\\s+(COLUMN|IF|NOT|EXISTS)\\b)*+\\s+\\S+\\s+SERIAL\\b(?!\\s*[(])"
-            + "|.*\\b(AUTO_INCREMENT\\b(?!\\s*[=\\d])"
-            + "|DEFAULT\\b.*(" + DefaultExpression.nondeterministicRegex() + "))))";
-
-    private static final Pattern HARMLESS_STATEMENT = Pattern.compile(
-            "[\\s(]*(SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|TRUNCATE|CALL|SHOW|DO|GRANT|REVOKE)\\b");
-
     private DynamicSql() {}
 
     /**
@@ -37,8 +16,8 @@ public final class DynamicSql {
      */
     public record Source(int begin, int end, Optional<String> literal) {}
 
-    /** Returns the sources in order, including those in routine bodies. Omits sources that are evidently harmless. */
-    public static List<Source> unknownSources(String sql, boolean backslashEscapes) {
+    /** Returns the sources in order, including those in routine bodies. */
+    public static List<Source> sources(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         List<Source> sources = new ArrayList<>();
         for (int index = 0; index < tokens.size(); index++) {
@@ -47,7 +26,7 @@ public final class DynamicSql {
                 continue;
             }
             int to = endOfSource(tokens, from);
-            if (to > from && !isHarmless(tokens, index, from, to)) {
+            if (to > from) {
                 StatementTokens.Token first = tokens.get(from);
                 boolean literal = to == from + 1 && first.kind() == Kind.STRING;
                 sources.add(new Source(
@@ -80,43 +59,5 @@ public final class DynamicSql {
             index = tokens.isSymbol(index, '(') ? tokens.closingParenthesis(index) + 1 : index + 1;
         }
         return index;
-    }
-
-    private static boolean isHarmless(StatementTokens tokens, int index, int from, int to) {
-        if (to > from + 1) {
-            return beginsHarmlessStatement(tokens, from);
-        }
-        if (tokens.get(from).kind() == Kind.STRING) {
-            return false;
-        }
-        return followsHarmlessAssignment(tokens, index, tokens.text(from, to));
-    }
-
-    /**
-     * Returns whether the statement before {@code index} assigns a harmless statement to the variable, as in {@code SET
-     * variable = CONCAT('SELECT ', …)}.
-     */
-    private static boolean followsHarmlessAssignment(StatementTokens tokens, int index, String variable) {
-        for (int setIndex = index - 2; setIndex >= 0 && !tokens.isEnd(setIndex); setIndex--) {
-            if (tokens.is(setIndex, "SET")
-                    && tokens.text(setIndex + 1, setIndex + 2).equalsIgnoreCase(variable)) {
-                int value = tokens.isSymbol(setIndex + 2, ':') ? setIndex + 4 : setIndex + 3;
-                return tokens.endOfItem(value) == index - 1 && beginsHarmlessStatement(tokens, value);
-            }
-        }
-        return false;
-    }
-
-    private static boolean beginsHarmlessStatement(StatementTokens tokens, int index) {
-        StatementTokens.Token first = tokens.get(tokens.is(index, "CONCAT") ? index + 2 : index);
-        return first.kind() == Kind.STRING
-                && HARMLESS_STATEMENT.matcher(first.upper()).lookingAt()
-                && !first.upper().contains("CURRENT_")
-                && !(first.upper().contains("CREATE")
-                        && dependsOnSetting(tokens.text(index, tokens.endOfStatement(index))));
-    }
-
-    private static boolean dependsOnSetting(String text) {
-        return Stream.of(DdlSetting.values()).anyMatch(setting -> setting.affects(text));
     }
 }

@@ -17,6 +17,7 @@ public final class HiddenSql {
     private static final Pattern SETTINGS = Pattern.compile("^SET STATEMENT .*?" + LOGGED_VERBS);
     private static final Pattern OPEN_START = Pattern.compile("(SET )?(- |$)|SET STATEMENT ");
     private static final Pattern PROXY_GRANT = Pattern.compile("GRANT (- |$|PROXY )");
+    private static final Pattern CURRENT_ACCOUNT = Pattern.compile("(?i)(?<![\\w'`])CURRENT_(USER|ROLE)\\b");
     private static final Pattern PROXY = Pattern.compile("(?i)PROXY(?!\\w)");
     private static final Pattern ONE_PASSWORD = Pattern.compile("SET PASSWORD FOR '[^']*'@'[^']*'='[^']*'");
     private static final Pattern CREATE_TABLE = Pattern.compile("CREATE (OR REPLACE )?TABLE ");
@@ -69,6 +70,13 @@ public final class HiddenSql {
                 && (OPEN_START.matcher(start).lookingAt()
                         || (PROXY_GRANT.matcher(start).lookingAt()
                                 && (truncated || PROXY.matcher(sql).find())));
+    }
+
+    /** Returns whether an applier could grant a role to a new account without a password; see {@link Grants}. */
+    public boolean grantsRoleToCurrentUser() {
+        return start.startsWith("GRANT ")
+                && !start.contains(" ON ")
+                && CURRENT_ACCOUNT.matcher(sql).find();
     }
 
     /** Returns whether {@code sql} has a {@code GRANT PROXY} or a {@code SET STATEMENT} that {@link #isForgeable}. */

@@ -20,6 +20,28 @@ public final class MemoryTables {
 
     private MemoryTables() {}
 
+    /** Returns whether {@code sql}, which may have any length, asks for a permanent MEMORY table. */
+    public static boolean isRequestedIn(CharSequence sql, boolean backslashEscapes) {
+        if (!DdlParser.mayContainDdl(sql)) {
+            return false;
+        }
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        boolean inDefinition = false;
+        boolean afterOption = false;
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            if (afterOption && MEMORY_ENGINE_NAMES.contains(tokens.upperText())) {
+                return true;
+            }
+            afterOption = inDefinition && (tokens.is("ENGINE") || (afterOption && tokens.isSymbol('=')));
+            if (tokens.is("CREATE") || tokens.is("ALTER")) {
+                inDefinition = true;
+            } else if (tokens.is("TEMPORARY") || tokens.is("SELECT") || tokens.isSymbol(';')) {
+                inDefinition = false;
+            }
+        }
+        return false;
+    }
+
     /**
      * Replaces MEMORY with InnoDB in {@code sql}, including in routine bodies. {@code CREATE TEMPORARY TABLE} is left
      * unchanged, because a temporary table exists only on the leader.

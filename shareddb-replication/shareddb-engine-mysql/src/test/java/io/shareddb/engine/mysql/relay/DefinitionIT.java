@@ -27,6 +27,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -109,6 +110,7 @@ class DefinitionIT {
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
+            assertThat(fixture.distrustedTables).isEmpty();
             String search = "SELECT COUNT(*) FROM d.words WHERE MATCH (s) AGAINST ('about' IN BOOLEAN MODE)";
             assertThat(follower.queryValue(search)).isEqualTo(leader.queryValue(search));
         }
@@ -403,44 +405,46 @@ class DefinitionIT {
         run(session, "CREATE TABLE late (n INT)", "INSERT INTO late VALUES (1), (2)", "SET @t = 'late'");
         executeDdl(
                 fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
-        executeDdl(fixture, session, "CREATE PROCEDURE by_argument(s TEXT) EXECUTE IMMEDIATE s");
-        executeDdl(fixture, session, "CREATE PROCEDURE by_variable() BEGIN PREPARE s FROM @s; EXECUTE s; END");
-        for (String call :
-                List.of("CALL by_argument(@s)", "CALL by_variable()", "BEGIN NOT ATOMIC EXECUTE IMMEDIATE @s; END")) {
-            for (String nondeterministic : List.of(
-                    "alter table late add c char(36) default uuid()",
-                    "/* it's */ ALTER TABLE `late` ADD c DOUBLE COMMENT 'it\\'s' DEFAULT (1 +\nRAND ()) COMMENT ''",
-                    "/*!50000ALTER TABLE late ADD c INT DEFAULT (@v) */",
-                    "ALTER TABLE late ADD c INT DEFAULT NEXT VALUE FOR s",
-                    "ALTER TABLE late ADD c INT AUTO_INCREMENT PRIMARY KEY",
-                    "ALTER TABLE late ADD COLUMN `c` SERIAL",
-                    "ALTER TABLE late ADD c INT DEFAULT (WEEK(NOW()))",
-                    "GRANT some_role TO CURRENT_USER",
-                    "ALTER IGNORE TABLE late ADD UNIQUE (n)")) {
-                run(session, "SET @s = " + Quoting.string(nondeterministic));
-                assertThatThrownBy(() -> executeDdl(fixture, session, call), "%s: %s", call, nondeterministic)
-                        .hasMessageContaining("send it as a separate statement");
-            }
-            run(session, "CREATE TEMPORARY TABLE `té` (n INT)", "SET @s = 'RENAME TABLE `té` TO u, late TO b'");
-            assertThatThrownBy(() -> executeDdl(fixture, session, call)).hasMessageContaining("separate statement");
-            run(session, "ALTER TABLE `té` RENAME TO t", "SET @s = '/* c */ rename/**/tables d.t TO u'");
-            assertThatThrownBy(() -> executeDdl(fixture, session, call)).hasMessageContaining("separate statement");
-            for (String disguised : List.of("/*! RENAME */ TABLE t TO u", "RENAME TABLE late TO b; DROP TABLE b")) {
-                run(session, "SET @s = '" + disguised + "'");
-                assertThatThrownBy(() -> executeDdl(fixture, session, call)).hasMessageContaining("separate statement");
-            }
-            run(session, "SET @s = 'RENAME TABLE late TO early, early TO late -- c;\\n;'");
-            if (!session.getMetaData().getDatabaseProductVersion().matches("(5.5.5-)?10\\..*")) {
-                executeDdl(fixture, session, call);
-            }
-            run(session, "DROP TEMPORARY TABLE t");
-            for (String deterministic : List.of(
-                    "ALTER TABLE late ADD COLUMN serial CHAR(20) DEFAULT 'ä@b' COMMENT 'UUID()', AUTO_INCREMENT = 5",
-                    "UPDATE late SET serial = LEFT('ALTER TABLE t ADD c INT AUTO_INCREMENT', 5)",
-                    "ALTER TABLE late ALTER serial SET DEFAULT (USER())",
-                    "ALTER TABLE late DROP serial, ADD KEY (n), AUTO_INCREMENT 7")) {
-                run(session, "SET @s = " + Quoting.string(deterministic));
-                executeDdl(fixture, session, call);
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void followerGrantsNoRoleToAnAccountThatTheLogOmits() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            run(fixture.leader(), "SET sql_mode = ''", "CREATE ROLE r", "EXECUTE IMMEDIATE 'GRANT r TO CURRENT_USER'");
+            awaitRefusal(fixture.follower());
+        }
+    }
+
+    @Test
+    void followerDistrustsOnlyDdlWithSeveralPossibleResults() throws Exception {
+        String rows = " | INSERT INTO t (n) VALUES (1), (2)";
+        Map<String, Boolean> reproducible = new LinkedHashMap<>();
+        reproducible.put("(n INT) | ALTER TABLE t ADD id SERIAL", true);
+        reproducible.put("(n INT PRIMARY KEY)" + rows + " | ALTER TABLE t ADD id SERIAL", true);
+        reproducible.put("(n INT PRIMARY KEY) ENGINE=MyISAM" + rows + " | ALTER TABLE t ADD id SERIAL", false);
+        reproducible.put("(n INT)" + rows + " | /* it's */ alter table d.`t` add id int auto_increment key", false);
+        reproducible.put("(n INT)" + rows + " | ALTER TABLE t MODIFY `n` INT AUTO_INCREMENT PRIMARY KEY", true);
+        reproducible.put("(n INT, z INT)" + rows + " | ALTER TABLE t MODIFY z INT AUTO_INCREMENT PRIMARY KEY", false);
+        reproducible.put("(n SERIAL)" + rows + " | ALTER TABLE t MODIFY n INT, ADD id SERIAL", false);
+        reproducible.put("(n INT)" + rows + " | ALTER TABLE t ADD version INT DEFAULT 1, ADD KEY version (n)", true);
+        if (!EngineUnderTest.isMySql()) {
+            reproducible.put("(n INT) | ALTER TABLE t ADD u CHAR(36) DEFAULT UUID()", true);
+            reproducible.put("(n INT)" + rows + " | ALTER TABLE t ADD u CHAR(36) DEFAULT UUID()", false);
+            reproducible.put("(n INT)" + rows + " | /*!50000ALTER TABLE t ADD c INT DEFAULT (@v) */", false);
+            reproducible.put("(n INT)" + rows + " | ALTER IGNORE TABLE t ADD UNIQUE (n)", false);
+            reproducible.put("(n SERIAL)" + rows + " | ALTER TABLE t ADD IF NOT EXISTS n SERIAL", true);
+        }
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            run(leader, "CREATE DATABASE d");
+            for (var entry : reproducible.entrySet()) {
+                run(leader, ("USE d | DROP TABLE IF EXISTS t | CREATE TABLE t " + entry.getKey()).split(" [|] ", -1));
+                fixture.awaitApplied(follower);
+                assertThat(fixture.distrustedTables.remove("d.t"))
+                        .as(entry.getKey())
+                        .isNotEqualTo(entry.getValue());
             }
         }
     }

@@ -19,6 +19,7 @@ class MemoryTablesTest {
             """)
     void permanentTablesUseInnoDb(String template, String engine) {
         assertThat(rewritten(template.formatted(engine))).isEqualTo(template.formatted("`InnoDB`"));
+        assertThat(MemoryTables.isRequestedIn(template.formatted(engine), true)).isTrue();
     }
 
     @ParameterizedTest

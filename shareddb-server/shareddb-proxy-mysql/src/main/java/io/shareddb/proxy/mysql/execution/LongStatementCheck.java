@@ -3,7 +3,7 @@ package io.shareddb.proxy.mysql.execution;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.sql.ClientCharset;
-import io.shareddb.engine.mysql.sql.DdlParser;
+import io.shareddb.engine.mysql.sql.MemoryTables;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -37,8 +37,9 @@ public record LongStatementCheck(
         boolean multiStatements,
         Function<CharSequence, Optional<ErrPacket>> listenerCheck) {
 
-    private static final StatementPolicy.Refusal UNCHECKED_DDL = new StatementPolicy.Refusal(
-            "DDL in a text of more than 1 MB", "other nodes might get a different result; send it in smaller parts");
+    private static final StatementPolicy.Refusal MEMORY_REFUSAL = new StatementPolicy.Refusal(
+            "ENGINE=MEMORY in a text of more than 1 MB",
+            "a node would lose the rows at a restart; use ENGINE=InnoDB, or send that statement separately");
 
     /**
      * The result of the check.
@@ -94,11 +95,11 @@ public record LongStatementCheck(
             return Optional.of(TrackerChange.REFUSAL);
         }
         try {
-            return DdlParser.containsDefinition(sql, backslashEscapes)
-                    ? Optional.of(UNCHECKED_DDL)
+            return MemoryTables.isRequestedIn(sql, backslashEscapes)
+                    ? Optional.of(MEMORY_REFUSAL)
                     : policy.get().findRefusal(sql, backslashEscapes);
         } catch (TextTooLargeException e) {
-            return Optional.of(UNCHECKED_DDL);
+            return Optional.of(DdlRewriter.tooLarge(e));
         }
     }
 }

@@ -23,7 +23,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -157,7 +156,11 @@ final class DdlTextRewriter {
                 .orElse(-1);
         StringBuilder out = new StringBuilder(sql.length());
         int copiedUpTo = 0;
-        for (DynamicSql.Source source : DynamicSql.unknownSources(sql, backslashEscapes)) {
+        int programOffset = DdlParser.startOfFirstProgram(sql, backslashEscapes);
+        for (DynamicSql.Source source : DynamicSql.sources(sql, backslashEscapes)) {
+            if (source.begin() > programOffset) {
+                break; // A stored program keeps its dynamic SQL. The followers inspect the statement that it logs.
+            }
             String expression = sql.substring(source.begin(), source.end());
             Optional<String> sourceText =
                     source.begin() == firstPreparedOffset ? source.literal().or(() -> prepared) : source.literal();
@@ -169,7 +172,7 @@ final class DdlTextRewriter {
                         source.begin() == firstPreparedOffset ? Placement.LATER : Placement.NESTED);
                 out.append(inner.equals(sourceText.get()) ? expression : literal(inner));
             } else {
-                out.append(DynamicSqlGuard.wrap(expression, session, backslashEscapes));
+                out.append(expression);
             }
             copiedUpTo = source.end();
             TextTooLargeException.check(out);
@@ -308,70 +311,5 @@ final class DdlTextRewriter {
 
     private String literal(String text) {
         return SqlBlock.literal(text, backslashEscapes);
-    }
-
-    /**
-     * Makes the engine check dynamic SQL that the proxy cannot see, because it is built in routines, events and blocks.
-     * A statement that would have a different result on each node is replaced by an error. The check is plain SQL, so a
-     * dump of such a routine works on any MariaDB server. Stateless.
-     */
-    private static final class DynamicSqlGuard {
-        private static final String ADVICE = "from dynamic SQL; send it as a separate statement";
-        private static final String ERROR_SIGNAL =
-                "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='Shared DB cannot replicate this " + ADVICE
-                        + "'";
-
-        /** Matches role grants and revocations that name the current user or role. See {@code Grants}. */
-        private static final String CURRENT_USER_GRANT =
-                "^\\s*(GRANT|REVOKE)\\b(?!.*\\bON\\b).*\\bCURRENT_(USER|ROLE)\\b";
-
-        private static final String RENAME_TABLE =
-                "(?is)^(?:[\\sx]|/\\*M?!\\d*|\\*/)*+(SET\\s+STATEMENT\\b.*)?RENAME(?:[\\sx]|/\\*M?!\\d*|\\*/)++TABLE";
-        private static final String DDL_PREFIX = "^\\s*(ALTER|CREATE)\\b(?!.*\\b(TEMPORARY|SELECT)\\b).*";
-
-        private DynamicSqlGuard() {}
-
-        /** Wraps {@code expression}, which evaluates to a statement, in the check, unless it is already wrapped. */
-        static String wrap(String expression, SessionFacts session, boolean backslashEscapes) {
-            if (expression.contains(ADVICE)) {
-                return expression;
-            }
-            UnaryOperator<String> literal = text -> SqlBlock.literal(text, backslashEscapes);
-            List<String> refused = new ArrayList<>(
-                    List.of(literal.apply(DynamicSql.NONDETERMINISTIC_ALTER + "|" + CURRENT_USER_GRANT)));
-            for (DdlSetting setting : session.settings()) {
-                setting.usagePattern()
-                        .ifPresent(use -> refused.add("IF(" + setting.matchesGlobalCondition() + ",NULL,"
-                                + literal.apply(DDL_PREFIX + use) + ")"));
-            }
-            String bytes = "CAST(" + expression + " AS BINARY)";
-            // The first condition skips the expensive second one for long statements of other kinds.
-            return "IF(" + bytes + " REGEXP " + literal.apply("(?i)(ALTER|CREATE|GRANT|REVOKE)\\s")
-                    + " AND REGEXP_REPLACE(" + bytes + ", " + literal.apply(DynamicSql.QUOTED)
-                    + ", ' x ') REGEXP CONCAT_WS('|'," + String.join(",", refused)
-                    + "), " + literal.apply(ERROR_SIGNAL) + ", " + guardRename(expression, session, literal) + ")";
-        }
-
-        /**
-         * Refuses a {@code RENAME TABLE} that may name a temporary table. The check is part of the resulting statement,
-         * because the session can create the table between {@code PREPARE} and {@code EXECUTE}. Before 11.2, the engine
-         * shows only whether the session has ever created a temporary table.
-         */
-        private static String guardRename(String expression, SessionFacts session, UnaryOperator<String> literal) {
-            String bytes = "CAST(" + expression + " AS BINARY)";
-            String temporaryTables = session.has(Fact.SINCE_11_2)
-                    ? literal.apply("tables WHERE table_type='TEMPORARY' AND (CONVERT(X'") + ",HEX(" + bytes + "),"
-                            + literal.apply("' USING latin1) REGEXP CONCAT('(?i)(?<![a-z_])',"
-                                    + "REGEXP_REPLACE(table_name,'(?-i)[^0-9A-Za-z_]','.+'),'(?![0-9a-z_])'))")
-                    : literal.apply("session_status WHERE variable_name='COM_CREATE_TEMPORARY_TABLE'"
-                            + " AND variable_value>0");
-            return "IF(" + bytes + " REGEXP '(?i)RENAME' AND REGEXP_REPLACE(" + bytes + ", "
-                    + literal.apply(DynamicSql.QUOTED) + ", ' x ') REGEXP " + literal.apply(RENAME_TABLE)
-                    // A block would run further statements, which the engine refuses in a prepared text.
-                    + ", IF(" + bytes + " REGEXP ';[;[:space:]]*[^;[:space:]]', " + literal.apply(ERROR_SIGNAL)
-                    + ", CONCAT('IF EXISTS (SELECT 1 FROM information_schema.'," + temporaryTables + ","
-                    + literal.apply(") THEN " + ERROR_SIGNAL + "; ELSE ") + ",REGEXP_REPLACE(" + expression
-                    + ",'[;[:space:]]+$',''),CHAR(10 USING ascii),'; END IF')), " + expression + ")";
-        }
     }
 }

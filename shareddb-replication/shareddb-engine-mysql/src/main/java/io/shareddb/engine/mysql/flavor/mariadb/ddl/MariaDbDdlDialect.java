@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * {@link DdlTextRewriter}.
  */
 public final class MariaDbDdlDialect implements DdlDialect {
-    /** The size limit for fetching a prepared text. The engine checks longer texts itself. */
+    /** The size limit for fetching a prepared text. A longer text runs unchanged. */
     private static final int MAX_PREPARED_BYTES = 256 << 10;
 
     @Override

@@ -188,8 +188,14 @@ class MariaDbDdlDialectTest {
                 "CREATE PROCEDURE p(s TEXT) EXECUTE IMMEDIATE s USING 1",
                 "CREATE PROCEDURE p() BEGIN IF @a THEN SET @s = 'SELECT 1'; END IF; PREPARE s FROM @s; END",
                 "IF (SELECT 1) THEN EXECUTE IMMEDIATE @s; END IF",
-                "ALTER TABLE t ADD id SERIAL"
+                "CREATE PROCEDURE p() EXECUTE IMMEDIATE 'ALTER TABLE t ADD id SERIAL'"
             })
+    void dynamicSqlOfProgramsIsUnchanged(String sql) {
+        assertThat(rewrite(sql, DEFAULT_FACTS)).isEqualTo(RewriteResult.of(sql));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ALTER TABLE t ADD id SERIAL", "DO 1; EXECUTE IMMEDIATE 'ALTER TABLE t ADD id SERIAL'"})
     void rewritingIsIdempotent(String sql) {
         String rewritten = rewrite(sql, DEFAULT_FACTS).sql();
         assertThat(rewritten).isNotEqualTo(sql);

@@ -1,0 +1,121 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.config.Setting;
+import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Numbers the rows of a table in dynamic SQL, which no proxy can rewrite, and loses the leader in each phase. */
+@ExpectedLog({"must be reseeded", "could not be reseeded", "keeps the rows that it computed"})
+@Tag(Tags.FAULTS)
+class UnconfirmedFollowersIT {
+    private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(3);
+
+    private final TestCluster cluster = TestCluster.builder()
+            .mode(NodeMode.PROCESS)
+            .set(Setting.CLIENT_TLS, "off")
+            .start();
+
+    UnconfirmedFollowersIT() throws Exception {}
+
+    @BeforeEach
+    void createTable() throws SQLException {
+        cluster.leader().execute("CREATE DATABASE shop", "CREATE TABLE shop.t (name VARCHAR(9))", """
+                CREATE PROCEDURE shop.migrate() BEGIN
+                  SET @ddl = CONCAT('ALTER TABLE t ', 'ADD id INT AUTO_INCREMENT PRIMARY KEY');
+                  PREPARE ddl FROM @ddl;
+                  EXECUTE ddl;
+                  UPDATE t SET name = 'changed' WHERE name = 'first';
+                END""");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void equalFollowersAreConfirmedWithoutAReseed() throws Exception {
+        try (Connection client = cluster.follower().connect("shop", "&allowMultiQueries=true");
+                Statement statement = client.createStatement()) {
+            statement.execute("CREATE TABLE seed (text LONGTEXT); INSERT INTO seed VALUES ('" + "x".repeat(2 << 20)
+                    + "'); INSERT INTO t VALUES ('first'), ('second'); CALL migrate()");
+        }
+        assertAllNodesHaveTheLeadersRows();
+        assertThat(cluster.leader().send("GET", "/v1/events", "").body()).doesNotContain("reseed");
+    }
+
+    @Test
+    void acknowledgedUpdateStaysOnItsRowIfTheLeaderCrashesBeforeAndDuringTheRepair() throws Exception {
+        TestNode leader = migrateAndKillLeader();
+        leader.start();
+        Poll.until("a follower reseeds", REPAIR_TIMEOUT, () -> cluster.nodes().stream()
+                .anyMatch(node -> node.state().equals("RESEEDING")));
+        leader.kill();
+        leader.start();
+        assertAllNodesHaveTheLeadersRows();
+    }
+
+    @Test
+    void removalOfALostLeaderLetsTheFollowersContinue() throws Exception {
+        TestNode survivor = cluster.follower();
+        TestNode leader = migrateAndKillLeader();
+        Poll.until("the status explains the wait", REPAIR_TIMEOUT, () -> {
+            String status = Launcher.run(survivor, "status").output();
+            return status.contains("Only the former leader") && status.contains("is taking over");
+        });
+
+        Launcher.Outcome removal = Launcher.run(survivor, "node", "remove", leader.name(), "--force", "--yes");
+        assertThat(removal.exitCode()).as(removal.output()).isZero();
+        cluster.awaitHealthy(REPAIR_TIMEOUT);
+        survivor.execute("INSERT INTO shop.t (name) VALUES ('third')");
+        cluster.assertEnginesEqual();
+    }
+
+    /** The leader stores the rows in the order of their insertion, and the followers in the order of their commits. */
+    private TestNode migrateAndKillLeader() throws SQLException {
+        TestNode leader = cluster.leader();
+        try (Connection client = cluster.follower().connect("shop");
+                Statement statement = client.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute("INSERT INTO t VALUES ('first')");
+            leader.execute("INSERT INTO shop.t VALUES ('second')");
+            statement.execute("COMMIT");
+        }
+        TestNode reader = cluster.follower();
+        reader.execute("CALL shop.migrate()");
+        assertHasTheLeadersRows(reader);
+        leader.kill();
+        return leader;
+    }
+
+    private void assertAllNodesHaveTheLeadersRows() throws SQLException {
+        cluster.awaitHealthy(REPAIR_TIMEOUT);
+        cluster.assertEnginesEqual();
+        for (TestNode node : cluster.nodes()) {
+            assertHasTheLeadersRows(node);
+        }
+    }
+
+    private static void assertHasTheLeadersRows(TestNode node) throws SQLException {
+        try (Connection client = node.connect("shop");
+                Statement statement = client.createStatement()) {
+            assertThat(Engines.column(statement, "SELECT name FROM t ORDER BY id"))
+                    .containsExactly("changed", "second");
+        }
+    }
+}
