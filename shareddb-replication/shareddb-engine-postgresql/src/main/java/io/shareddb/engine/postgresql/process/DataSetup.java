@@ -78,6 +78,11 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
             INSERT INTO pg_shdepend SELECT d.oid, catalog, claimed.oid, 0, 'pg_authid'::regclass, extowner, 'o'
             FROM claimed, pg_database d WHERE datname = current_database() RETURNING objid""";
 
+    /** Disables a database's event triggers, and generates the statements that restore them. */
+    private static final String SUSPEND_EVENT_TRIGGERS = """
+            UPDATE pg_event_trigger t SET evtenabled = 'D' FROM pg_event_trigger prior WHERE prior.oid = t.oid
+            RETURNING format('UPDATE pg_event_trigger SET evtenabled = %L WHERE oid = %s', prior.evtenabled, t.oid)""";
+
     /** Returns whether a data directory has been set up. */
     public static boolean isDone(Path data) {
         return Files.exists(data.resolve(MARKER_FILE));
@@ -178,8 +183,16 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 .run(
                         "postgres",
                         arguments,
-                        "CREATE ROLE " + PostgresServer.OPERATOR_ROLE + " SUPERUSER REPLICATION LOGIN\n");
+                        "CREATE ROLE " + PostgresServer.OPERATOR_ROLE + " SUPERUSER REPLICATION LOGIN\n"
+                                + skipLoginTriggers());
         configure(data, settings);
+    }
+
+    /** Returns the statement that exempts the operator from event triggers, which fire at login from version 17. */
+    private String skipLoginTriggers() {
+        return home.programs().version().major() < 17
+                ? ""
+                : "ALTER ROLE " + PostgresServer.OPERATOR_ROLE + " SET event_triggers = off\n";
     }
 
     private void configure(Path data, ServerSettings serverSettings) throws IOException {
@@ -191,6 +204,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 Sql.execute(connection, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
                 // A subscription must not confirm changes to its publisher before a quorum has them.
                 Sql.execute(connection, "UPDATE pg_subscription SET subsynccommit = 'on'");
+                Sql.execute(connection, skipLoginTriggers());
                 createAccount(connection);
                 configureDatabases(server, connection);
                 upgradeRoles(connection);
@@ -216,8 +230,12 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         for (String database :
                 Sql.column(connection, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")) {
             try (Connection other = server.connect(database)) {
+                other.setAutoCommit(false);
+                List<String> resume = Sql.column(other, SUSPEND_EVENT_TRIGGERS);
                 Sql.execute(other, CLIENT_ADDRESS);
+                Sql.execute(other, resume.toArray(String[]::new));
                 Sql.column(other, CLAIM_EXTENSIONS, account.user());
+                other.commit();
             }
         }
         Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS false");
