@@ -17,6 +17,7 @@ import java.util.Optional;
  * <p>Such a statement can run code, and code can undo {@code SET ROLE}. An <i>author</i> is a role other than an
  * administrator that can supply such code or replace the table, even after this check. The session must log in as a
  * role that every author can become anyway. That is the caller's role if possible, and otherwise an author's.
+ * While {@code DB_USER} is a superuser, the role of a token replaces each role that can become a superuser.
  */
 public final class RowAccess {
     /** The condition on a row of {@code pg_roles} that gives the scope {@code admin}. */
@@ -60,7 +61,10 @@ public final class RowAccess {
                         UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = t.oid) a (acl), aclexplode(acl)
                 WHERE write AND rolcanlogin AND privilege_type IN ('TRIGGER', 'REFERENCES')
                     AND (grantee = 0 OR pg_has_role(r.oid, grantee, 'MEMBER')))
-            SELECT rolname, (SELECT concat(string_agg(format(', %%I', nspname), '' ORDER BY nspname <> 'public'))
+            SELECT CASE WHEN (SELECT bool_or(pg_has_role(r.oid, s.oid, become))
+                        AND bool_or(pg_has_role('%1$s', s.oid, become)) FROM pg_roles s WHERE s.rolsuper)
+                    THEN CASE WHEN write THEN '%3$s' ELSE '%2$s' END ELSE rolname::text END,
+                (SELECT concat(string_agg(format(', %%I', nspname), '' ORDER BY nspname <> 'public'))
                 FROM pg_namespace n WHERE nspname IN ('public', ?) AND NOT EXISTS (SELECT FROM ordinary o
                     WHERE NOT pg_has_role(o.oid, r.oid, become) AND (o.rolcanlogin
                         AND (pg_has_role(o.oid, nspowner, 'MEMBER') OR EXISTS (SELECT FROM aclexplode(nspacl)
