@@ -42,10 +42,7 @@ def start_plain(testbed, programs):
 
 
 def start_cluster(testbed, programs):
-    cluster = SharedDb(testbed, programs, ENGINE_OPTIONS="--max_prepared_transactions=100")
-    port, sockets = (cluster.leader().directory / "data/postmaster.pid").read_text().splitlines()[3:5]
-    run(programs / "psql", "-h", sockets, "-p", port, "-U", "shareddb_operator", "postgres",
-        "-c", f"ALTER ROLE {USER} SUPERUSER")
+    cluster = SharedDb(testbed, programs, ENGINE_OPTIONS="--max_prepared_transactions=100", SUPERUSER_ACCESS="true")
     return cluster.follower().port
 
 

@@ -3,6 +3,7 @@ package io.shareddb.server.copies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.postgresql.PlainServer;
@@ -139,7 +140,12 @@ final class PostgresCopies implements CopyFamily {
             privileged.put("ROLES_COPIED", "yes");
             assertThat(refusal(privileged, "check").orElseThrow())
                     .contains("app.tenant needs a superuser", "pg_buffercache", "row security", "grant by readers");
-            privileged.put("TARGET", PostgresGuides.superuser(cluster.leader()));
+            TestNode node = cluster.leader();
+            node.stop();
+            node.set(Setting.SUPERUSER_ACCESS, "true").start();
+            cluster.awaitHealthy();
+            // The restart has emptied the target's unlogged table.
+            source.execute(USE + "SET default_transaction_read_only = off; TRUNCATE cache");
             PostgresGuides.move(privileged, "check", "schema", "copy", "finish", "compare", "abandon");
 
             source.execute("ALTER DATABASE awkward RESET default_transaction_read_only");

@@ -47,13 +47,16 @@ class PostgresUpgradeIT {
         try (TestCluster source = builder(fromPackagedEngine ? Path.of("") : OLD)
                         .nodes(1)
                         .set(Setting.ENGINE_OPTIONS, "--wal_level=logical")
+                        .set(Setting.SUPERUSER_ACCESS, "true")
                         .start();
-                TestCluster target = builder(NEW).start()) {
+                TestCluster target = builder(NEW)
+                        .set(Setting.SUPERUSER_ACCESS, String.valueOf(fromPackagedEngine))
+                        .start()) {
             Notes notes = createShop(source);
             TestNode old = source.leader();
             Map<String, String> variables = PostgresGuides.moveVariables(
                     DATABASE,
-                    PostgresGuides.superuser(old),
+                    PostgresGuides.client(source, old),
                     old.clientPort(),
                     PostgresGuides.client(target, target.follower()),
                     directory);

@@ -25,10 +25,12 @@ public enum Setting {
             Group.NODE,
             "./data",
             "The directory for this node's engine, Raft log and history. Each node needs its own directory."),
-    DB_USER(
+    DB_USER(Group.ACCOUNTS, "root", "The administrator's account, which the first start creates."),
+    SUPERUSER_ACCESS(
             Group.ACCOUNTS,
-            "root",
-            "The administrator's account, which the first start creates. For PostgreSQL, it is not a superuser."),
+            "false",
+            "Whether PostgreSQL's DB_USER is a superuser, who can read the nodes' files and run programs there. Each"
+                    + " new leader applies its own value, so use the same on every node."),
     DB_INIT_PASS(
             Group.ACCOUNTS,
             "",

@@ -18,6 +18,7 @@ import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.replication.BaseBackup;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
+import io.shareddb.engine.postgresql.server.SuperuserAccess;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.engine.postgresql.wal.DataImage;
 import io.shareddb.engine.postgresql.wal.Timeline;
@@ -264,7 +265,8 @@ public final class ScratchServer implements ScratchInstance {
     }
 
     private void dropReader() throws IOException {
-        try (Connection connection = server().connect("template1")) {
+        // DROP OWNED fires event triggers, and clients cannot create any in this database.
+        try (Connection connection = server().connect(PostgresServer.METADATA_DATABASE)) {
             if (!Sql.column(connection, "SELECT 1 FROM pg_roles WHERE rolname = ?", READER_ROLE)
                     .isEmpty()) {
                 Sql.execute(connection, "DROP OWNED BY " + READER_ROLE, "DROP ROLE " + READER_ROLE);
@@ -296,6 +298,11 @@ public final class ScratchServer implements ScratchInstance {
 
     @Override
     public Credentials openAsBranch() {
+        try (Connection connection = server().connect(PostgresServer.METADATA_DATABASE)) {
+            SuperuserAccess.revoke(connection); // The branch's account could not alter a superuser's tables.
+        } catch (SQLException e) {
+            throw new EngineException("cannot demote the superusers of the branch: " + e.getMessage(), e);
+        }
         return createLogin(
                 BRANCH_ROLE,
                 BRANCH_GRANTS,

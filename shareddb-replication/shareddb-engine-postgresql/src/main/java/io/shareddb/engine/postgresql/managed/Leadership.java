@@ -3,6 +3,7 @@ package io.shareddb.engine.postgresql.managed;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.replication.WalCapture;
+import io.shareddb.engine.postgresql.server.SuperuserAccess;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPosition;
@@ -10,10 +11,16 @@ import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.history.OpenEpochRequest;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One term in which a node's engine is the primary. Thread-safe.
@@ -22,6 +29,8 @@ import java.util.concurrent.CompletionStage;
  * so a series of failed promotions always leaves one engine that can lead.
  */
 final class Leadership implements CaptureSession {
+    private static final Logger log = LoggerFactory.getLogger(Leadership.class);
+
     private final long epoch;
     private final PostgresEngine engine;
     private final DataSetup setup;
@@ -65,6 +74,7 @@ final class Leadership implements CaptureSession {
             try {
                 lead();
                 engine.recordSlots(capture);
+                applySuperuserAccess();
                 opened.complete(null);
                 if (throttles) {
                     DaemonThreads.start(
@@ -107,6 +117,22 @@ final class Leadership implements CaptureSession {
         TimelineHistory promoted = engine.promote();
         capture.stream(engine.running().postmaster().socket(), promoted);
         capture.await(() -> committed.end().timeline().equals(promoted.timeline()));
+    }
+
+    /** Only reports a failure, because an administrator needs a leader to remove its cause. */
+    private void applySuperuserAccess() {
+        boolean granted = context.config().superuserAccess();
+        try (Connection operator = engine.running().connection()) {
+            List<String> changed = granted
+                    ? SuperuserAccess.grant(operator, setup.account().user())
+                    : SuperuserAccess.revoke(operator);
+            if (!changed.isEmpty()) {
+                log.info("applied SUPERUSER_ACCESS={}: roles={}", granted, changed);
+            }
+        } catch (SQLException e) {
+            log.warn(
+                    "cannot apply SUPERUSER_ACCESS={} until the next change of leader: {}", granted, FailureText.of(e));
+        }
     }
 
     /** Creates the cluster's database. The files go through the log, so they survive the loss of this node. */

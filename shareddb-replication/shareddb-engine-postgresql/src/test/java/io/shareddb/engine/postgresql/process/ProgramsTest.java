@@ -66,6 +66,7 @@ class ProgramsTest {
                 128,
                 List.of(),
                 directory.resolve("cache"),
+                false,
                 false);
         List<Path> directories = List.of(directory.resolve("first"), directory.resolve("second"));
         return Programs.choose(config, new Platform(system, architecture, directories))

@@ -300,7 +300,8 @@ final class NodeConfigReader {
                 reader.mebibytes(Setting.ENGINE_MEMORY, 16, 10_000_000),
                 provider.map(found -> engineOptions(reader, found)).orElse(List.of()),
                 reader.optionalPath(Setting.ENGINE_CACHE).orElseGet(EngineConfig::userCache),
-                reader.flag(Setting.WAL_THROTTLE));
+                reader.flag(Setting.WAL_THROTTLE),
+                reader.flag(Setting.SUPERUSER_ACCESS));
     }
 
     /** Returns {@code text} if it is an IP address or a network, without brackets and without a zone. */

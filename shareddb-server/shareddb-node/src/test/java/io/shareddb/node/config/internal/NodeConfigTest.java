@@ -113,6 +113,18 @@ class NodeConfigTest {
     }
 
     @Test
+    void superuserAccessIsOffByDefault() {
+        assertThat(NodeConfig.read(SINGLE_NODE, Map.of()).engine().superuserAccess())
+                .isFalse();
+        assertThat(NodeConfig.read(SINGLE_NODE, Map.of(Setting.SUPERUSER_ACCESS, "true"))
+                        .engine()
+                        .superuserAccess())
+                .isTrue();
+        assertThat(problems(Map.of("DB_INIT_PASS", "secret", "SUPERUSER_ACCESS", "postgres")))
+                .containsExactly("SUPERUSER_ACCESS: postgres (expected: true or false)");
+    }
+
+    @Test
     void flowControlCanBeTurnedOffAtRuntime() {
         NodeConfig config = NodeConfig.read(SINGLE_NODE, Map.of());
 
