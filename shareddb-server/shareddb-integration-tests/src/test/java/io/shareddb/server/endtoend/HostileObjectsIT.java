@@ -1,7 +1,6 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
@@ -126,23 +125,12 @@ class HostileObjectsIT extends HostileObjectsContract {
 
     @Test
     @Tag(Tags.MARIADB)
-    void onlyAdministratorsDefineFunctionsThatAnApplierWouldRun() throws Exception {
-        String create = "CREATE FUNCTION author.f() RETURNS INT SQL SECURITY INVOKER DETERMINISTIC RETURN 1";
+    void ordinaryAccountDefinesADeterministicInvokerFunction() throws Exception {
         try (Connection author = createTenant("author");
                 Statement statement = author.createStatement()) {
-            statement.execute("CREATE FUNCTION g() RETURNS INT DETERMINISTIC RETURN 1");
-            statement.execute("CREATE FUNCTION h() RETURNS INT NOT DETERMINISTIC SQL SECURITY INVOKER RETURN 1");
-            statement.execute("CREATE SQL SECURITY INVOKER VIEW v AS SELECT 1 package");
-            for (String sql : List.of(
-                    create,
-                    "EXECUTE IMMEDIATE '" + create + "'",
-                    "ALTER FUNCTION g SQL SECURITY INVOKER",
-                    "CREATE PACKAGE p SQL SECURITY INVOKER FUNCTION f() RETURNS INT; END")) {
-                assertThatThrownBy(() -> statement.execute(sql), sql)
-                        .hasMessageContaining("refuses SQL SECURITY INVOKER");
-            }
+            statement.execute("CREATE FUNCTION f() RETURNS INT SQL SECURITY INVOKER DETERMINISTIC RETURN 1");
+            statement.execute("DO f()");
         }
-        cluster.follower().execute(create);
     }
 
     @Test

@@ -332,9 +332,9 @@ class ImportIT {
             execute(source, "CREATE USER twin", "CREATE DEFINER=twin PROCEDURE shop.p() DO 1");
             node.execute("CREATE USER twin");
             assertThat(awaitExit(start("start", source, node, "--skip-user=twin"), 1))
-                    .contains("shop.f could run with", "shop.p would get the rights");
+                    .contains("shop.p would get the rights");
             execute(source, "DROP PROCEDURE shop.p");
-            execute(source, "DROP FUNCTION shop.f", "GRANT INSERT ON shop.* TO PUBLIC");
+            execute(source, "GRANT INSERT ON shop.* TO PUBLIC");
             Path following = start("start", source, node);
             awaitOutput(following, "The copy is complete");
 
@@ -356,17 +356,12 @@ class ImportIT {
 
             execute(
                     source,
-                    "PREPARE p FROM \"CREATE TABLE shop.t (a INT) COMMENT 'x\\\\' SELECT user FROM mysql.user -- '\"",
+                    "PREPARE p FROM \"SET STATEMENT max_statement_time=LENGTH('\\\\') FOR DROP DATABASE shop -- ')"
+                            + " FOR CREATE TABLE shop.t (a INT)\"",
                     "SET sql_mode=NO_BACKSLASH_ESCAPES",
-                    "EXECUTE p",
-                    function);
-            String refusal = awaitExit(following, 1).strip();
-            assertThat(refusal).contains("may have read this statement differently");
-            node.execute("CREATE TABLE shop.t (a INT)");
-            String position = refusal.substring(refusal.lastIndexOf(' ') + 1);
-            assertThat(awaitExit(start("start", source, node, "--ddl-applied", position), 1))
-                    .contains("could run with");
-            assertThat(count(node, "mysql.proc WHERE db = 'shop'")).isZero();
+                    "EXECUTE p");
+            assertThat(awaitExit(following, 1)).contains("may have read this statement differently");
+            assertThat(count(node, "mysql.proc WHERE db = 'shop'")).isOne();
         }
     }
 

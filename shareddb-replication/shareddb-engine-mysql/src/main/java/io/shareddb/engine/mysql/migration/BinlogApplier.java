@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
-import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
@@ -369,7 +368,10 @@ final class BinlogApplier implements AutoCloseable {
             reached = reached.at(reached.position(), Target.Ddl.UNKNOWN);
             commit();
             try {
-                requireSafe(sql, event);
+                if (source.isMariaDb() && new HiddenSql(sql, false).isForgeable()) {
+                    throw new EngineException(
+                            "the source may have read this statement differently: " + abbreviate(sql));
+                }
                 target.execute("SET autocommit=1"); // EXCHANGE PARTITION would otherwise wait for its own lock.
                 useDatabase(database);
                 target.execute(LoggedSettings.of(event, source.isMariaDb()));
@@ -387,18 +389,6 @@ final class BinlogApplier implements AutoCloseable {
             commit();
         }
         target.execute("DO RELEASE_LOCK('shareddb_import')");
-    }
-
-    /** Refuses DDL with which its author could use the rights of the import's account. */
-    private void requireSafe(String sql, ByteBuf event) {
-        String text = ClientCharset.of(QueryEvent.charset(event).name()).hideTrailingBytes(sql);
-        boolean escapes = !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES);
-        boolean ansi = QueryEvent.hasMode(event, QueryEvent.ANSI_QUOTES);
-        if (new HiddenSql(sql, false).mayReachOtherObject(new SqlTokens(text, escapes, ansi), ansi)) {
-            throw new EngineException("the source may have read this statement differently: " + abbreviate(sql));
-        } else if (source.isMariaDb() && HiddenSql.definesConstantInvokerFunction(new SqlTokens(text, escapes, ansi))) {
-            throw new EngineException(abbreviate(sql) + Obstacles.INVOKER);
-        }
     }
 
     /** Selects the default database, whose name is in UTF-8 whatever the source's session has used. */

@@ -9,8 +9,6 @@ import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Hazard;
-import io.shareddb.engine.mysql.sql.HiddenSql;
-import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +19,6 @@ import java.util.regex.Pattern;
 
 /** Collects the reasons why the source cannot be imported, each with its object and a remedy. Not thread-safe. */
 final class Obstacles {
-    static final String INVOKER =
-            " could run with the import's rights; make it NOT DETERMINISTIC, or SQL SECURITY DEFINER";
-
     /** The settings that decide what an account may do, or what the application's statements store. */
     private static final Pattern REQUIRED = Pattern.compile("lower_case_table_names|partial_revokes|mandatory_roles"
             + "|activate_\\w*roles\\w*|sql_mode|autocommit|div_precision_increment|block_encryption_mode");
@@ -163,11 +158,6 @@ final class Obstacles {
             boolean shifts = object.settings().contains("time_zone='SYSTEM'") && zoneDiffers("'SYSTEM'");
             addIf(shifts, name + " uses the time zone of the source's machine", "create it again in a named zone");
             boolean escapes = !object.settings().contains("NO_BACKSLASH_ESCAPES");
-            SqlTokens tokens =
-                    new SqlTokens(object.sql(), escapes, object.settings().contains("ANSI_QUOTES"));
-            if (source.isMariaDb() && HiddenSql.definesConstantInvokerFunction(tokens)) {
-                found.add(name + INVOKER);
-            }
             addIf(object.settings().contains("MSSQL"), name + " uses sql_mode=MSSQL", "create it in another mode");
             policy.findRefusal(object.sql(), escapes)
                     .ifPresent(refusal -> found.add(

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
@@ -136,8 +135,8 @@ final class EventStream {
                 QueryEvent.markAsEngineText(cursor.readFully());
                 sinceCreate = 0;
                 repair = new StatementRepair(transaction, null); // A query for keys would wait for the new table.
-            } else if (cursor.type() == EventType.QUERY && cursor.length() > EMPTY_QUERY_BYTES) {
-                removeHiddenSql(cursor, mariaDb);
+            } else if (mariaDb && cursor.type() == EventType.QUERY && cursor.length() > EMPTY_QUERY_BYTES) {
+                removeHiddenSql(cursor);
             }
             copyRepaired(cursor, repair, order);
         }
@@ -147,16 +146,11 @@ final class EventStream {
      * Replaces a statement that may hide SQL with a syntax error. The follower then reseeds, and so gets the leader's
      * result even if the statement was honest.
      */
-    private static void removeHiddenSql(EventCursor cursor, boolean mariaDb) {
+    private static void removeHiddenSql(EventCursor cursor) {
         ByteBuf text = cursor.statementBytes();
-        ByteBuf event = cursor.head();
         HiddenSql sql = new HiddenSql(
                 text.toString(StandardCharsets.ISO_8859_1), cursor.length() > EventCursor.MAX_STATEMENT_BYTES);
-        if ((mariaDb && sql.isForgeable())
-                || sql.revealsQuery(
-                        ClientCharset.of(QueryEvent.charset(event).name()),
-                        !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES),
-                        QueryEvent.hasMode(event, QueryEvent.ANSI_QUOTES))) {
+        if (sql.isForgeable()) {
             for (int i = 0; i < text.readableBytes(); i++) {
                 text.setByte(text.readerIndex() + i, i < REFUSAL.length() ? REFUSAL.charAt(i) : ' ');
             }

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 /**
  * Finds logged statements in which an applier, which checks no privileges, may run text that the leader read as data.
  * Engines log the {@code sql_mode} and the character set of a statement's execution, and a session can change both
- * after the parsing. All texts have one character per byte. Immutable.
+ * after the parsing. Accounts with DDL privileges are trusted, so only statements that need no privilege count.
+ * All texts have one character per byte. Immutable.
  */
 public final class HiddenSql {
     /** Matches a token whose end or meaning can depend on the {@code sql_mode} or the character set. */
@@ -19,18 +20,10 @@ public final class HiddenSql {
     private static final Pattern PROXY_GRANT = Pattern.compile("GRANT (- |$|PROXY )");
     private static final Pattern PROXY = Pattern.compile("(?i)PROXY(?!\\w)");
     private static final Pattern ONE_PASSWORD = Pattern.compile("SET PASSWORD FOR '[^']*'@'[^']*'='[^']*'");
-    private static final Pattern CREATE_TABLE = Pattern.compile("CREATE (OR REPLACE )?TABLE ");
-
-    private static final Pattern SHORT_START = Pattern.compile("((CREATE|ALTER|DROP|OR|REPLACE|ONLINE|IGNORE|-) )*+");
-    private static final Pattern OTHER_OBJECT =
-            Pattern.compile("CREATE (OR REPLACE )?TABLE .*\\b(SELECT|TABLE|LIKE|VALUES(?! LESS| IN )|UNION|DIRECTORY) "
-                    + "|ALTER (ONLINE |IGNORE )*TABLE .*\\b(RENAME(?! COLUMN | INDEX | KEY )|TABLE|UNION|DIRECTORY) "
-                    + "|(RENAME|DROP VIEW) .*[,.]");
 
     private final String sql;
     private final boolean truncated;
     private final boolean ambiguous;
-    private final int startEnd;
     private final String start; // The code outside parentheses that all sessions read alike, without SET STATEMENT.
 
     /** Examines {@code sql}, which is only the beginning of the statement if it is {@code truncated}. */
@@ -55,7 +48,6 @@ public final class HiddenSql {
         }
         this.sql = sql;
         this.truncated = truncated;
-        this.startEnd = tokens.begin();
         this.ambiguous = truncated || tokens.kind() != SqlTokens.Kind.END;
         this.start = SETTINGS.matcher(code).replaceFirst("");
     }
@@ -82,70 +74,6 @@ public final class HiddenSql {
             if ((settings || tokens.is(first, "GRANT"))
                     && new HiddenSql(tokens.text(settings ? first - 1 : first, end), false).isForgeable()) {
                 return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns whether these settings reveal a query in {@code CREATE TABLE}. A leader logs a real query as rows. */
-    public boolean revealsQuery(ClientCharset charset, boolean backslashEscapes, boolean ansiQuotes) {
-        if (!ambiguous || !CREATE_TABLE.matcher(start).lookingAt()) {
-            return false;
-        }
-        SqlTokens tokens = new SqlTokens(charset.hideTrailingBytes(sql), backslashEscapes, ansiQuotes);
-        while (tokens.advance() != SqlTokens.Kind.END) {
-            if (tokens.is("SELECT")
-                    && ".[".indexOf(sql.charAt(tokens.begin() - 1)) < 0
-                    && !sql.startsWith(".", tokens.mark())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Returns whether an administrator who sends this DDL to a node may reach an object that its author has not named.
-     *
-     * @param tokens the statement, as its logged settings split it
-     */
-    public boolean mayReachOtherObject(SqlTokens tokens, boolean ansiQuotes) {
-        StringBuilder code = new StringBuilder(start);
-        while (tokens.advance() != SqlTokens.Kind.END) {
-            String token = sql.substring(tokens.begin(), tokens.mark());
-            if (token.equals("[")
-                    || (ambiguous && sql.startsWith("--", tokens.begin()))
-                    || (ansiQuotes && token.matches("(?s)@?\".*\\\\.*"))) {
-                return true; // A node may misread these names and comments.
-            } else if (ambiguous && tokens.begin() >= startEnd) {
-                code.append(tokens.isQuoted() ? "?" : tokens.upperText().replaceAll("[^!-~]", " "))
-                        .append(' ');
-            }
-        }
-        return ambiguous
-                && (isForgeable()
-                        || SHORT_START.matcher(start).matches()
-                        || OTHER_OBJECT.matcher(code).lookingAt());
-    }
-
-    /**
-     * MariaDB evaluates a deterministic function while it only creates or describes a view, as in {@code REPEAT('a',
-     * f())}. An invoker's function would then run as the applier or the operator (seen with 11.4.5).
-     */
-    public static boolean definesConstantInvokerFunction(SqlTokens tokens) {
-        while (tokens.advance() != SqlTokens.Kind.END) {
-            boolean function = false;
-            boolean constant = false;
-            boolean invoker = false;
-            for (String previous = ""; tokens.kind() != SqlTokens.Kind.END && !tokens.isSymbol(';'); tokens.advance()) {
-                function |= !invoker && (tokens.is("FUNCTION") || tokens.is("PACKAGE"));
-                constant |= tokens.is("ALTER")
-                        || tokens.is("PACKAGE")
-                        || (tokens.is("DETERMINISTIC") && !previous.equals("NOT"));
-                invoker |= tokens.is("INVOKER") && previous.equals("SECURITY");
-                previous = tokens.is("NOT") ? "NOT" : tokens.is("SECURITY") ? "SECURITY" : "";
-                if (function && constant && invoker) {
-                    return true;
-                }
             }
         }
         return false;

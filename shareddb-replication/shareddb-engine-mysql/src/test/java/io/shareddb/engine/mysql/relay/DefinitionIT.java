@@ -13,7 +13,6 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
@@ -168,6 +167,7 @@ class DefinitionIT {
     }
 
     @Test
+    @Tag(Tags.MARIADB)
     void followerRunsNoHiddenSql() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
@@ -175,9 +175,8 @@ class DefinitionIT {
             run(leader, "CREATE DATABASE d", "CREATE TABLE d.é (i INT) COMMENT 'it\\'s a SELECT'");
             fixture.awaitApplied(follower);
 
-            String sql = fixture.flavor instanceof MariaDbFlavor
-                    ? "SET STATEMENT max_statement_time=LENGTH('\\') FOR DROP DATABASE d -- ') FOR ANALYZE TABLE d.é"
-                    : "CREATE TABLE d.m (i INT) COMMENT 'x\\' SELECT user FROM mysql.user -- '";
+            String sql =
+                    "SET STATEMENT max_statement_time=LENGTH('\\') FOR DROP DATABASE d -- ') FOR ANALYZE TABLE d.é";
             run(leader, "PREPARE s FROM " + Quoting.string(sql), "SET sql_mode = NO_BACKSLASH_ESCAPES", "EXECUTE s");
             awaitRefusal(follower);
         }

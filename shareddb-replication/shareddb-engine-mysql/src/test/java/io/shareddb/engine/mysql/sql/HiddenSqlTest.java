@@ -43,10 +43,7 @@ class HiddenSqlTest {
                 "SET PASSWORD FOR 'é'@'%'='*7446F64EFCFB1294A6DE20CAE7E49C2377A9AA25'"
             })
     void acceptsHonestStatements(String sql) {
-        HiddenSql hidden = new HiddenSql(sql, false);
-
-        assertThat(hidden.isForgeable()).isFalse();
-        assertThat(hidden.revealsQuery(ClientCharset.PLAIN, true, false)).isFalse();
+        assertThat(new HiddenSql(sql, false).isForgeable()).isFalse();
     }
 
     @Test
@@ -54,47 +51,6 @@ class HiddenSqlTest {
         assertThat(new HiddenSql("/* padding", true).isForgeable()).isTrue();
         assertThat(new HiddenSql("SET STATE", true).isForgeable()).isTrue();
         assertThat(new HiddenSql("CREATE VIEW v AS SELECT 'a", true).isForgeable())
-                .isFalse();
-    }
-
-    @Test
-    void readsCreateTableWithTheLoggedSettings() {
-        HiddenSql sql = new HiddenSql("CREATE TABLE t (a INT) COMMENT \"é\\\" SELECT 1 -- \"", false);
-
-        assertThat(sql.revealsQuery(ClientCharset.PLAIN, true, false)).isFalse();
-        assertThat(sql.revealsQuery(ClientCharset.PLAIN, false, false)).isTrue();
-        assertThat(sql.revealsQuery(ClientCharset.PLAIN, true, true)).isTrue();
-        assertThat(sql.revealsQuery(ClientCharset.GBK, true, false)).isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "CREATE TABLE t (a INT) COMMENT 'x\\' SELECT * FROM other.t -- '",
-                "CREATE TABLE t (a INT) COMMENT 'x\\' TABLE other.t -- '",
-                "CREATE --\177\nTABLE t (a INT) COMMENT 'x\\' SELECT 1 -- '",
-                "SET STATEMENT a=1 FOR ALTER TABLE t COMMENT 'x\\', RENAME other.t -- '",
-                "CREATE TABLE t (a\205 INT) COMMENT 'x\\' SELECT\240a FROM other.t -- '",
-                "CREATE TABLE t (a INT) --\240'\nSELECT 1 -- '",
-                "RENAME TABLE a TO `é`, other.t TO b -- `",
-                "ALTER TABLE t ADD \"a\\\" INT -- \", RENAME other.t"
-            })
-    void findsOtherObjects(String sql) {
-        assertThat(new HiddenSql(sql, false).mayReachOtherObject(new SqlTokens(sql, false, true), true))
-                .isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "CREATE TABLE é (a INT COMMENT 'it\\'s a TABLE ') PARTITION BY LIST (a) (PARTITION p VALUES IN (1))",
-                "CREATE TABLE t LIKE other.t",
-                "CREATE DEFINER=`é`@`%` VIEW v AS SELECT 'it\\'s'",
-                "ALTER TABLE é RENAME COLUMN a TO b",
-                "RENAME TABLE d.a TO d.b, d.c TO d.é"
-            })
-    void acceptsHonestSchemaChanges(String sql) {
-        assertThat(new HiddenSql(sql, false).mayReachOtherObject(new SqlTokens(sql, true), false))
                 .isFalse();
     }
 }

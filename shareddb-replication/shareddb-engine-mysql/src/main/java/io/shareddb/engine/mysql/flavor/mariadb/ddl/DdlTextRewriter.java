@@ -13,7 +13,6 @@ import io.shareddb.engine.mysql.sql.DynamicSql;
 import io.shareddb.engine.mysql.sql.Grants;
 import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.engine.mysql.sql.MemoryTables;
-import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.engine.mysql.sql.VersionComments;
 import java.util.ArrayList;
@@ -78,10 +77,6 @@ final class DdlTextRewriter {
             "this ALTER TABLE under sql_mode=ORACLE",
             "other nodes would compute different values for existing rows; use another sql_mode");
 
-    private static final Refusal INVOKER_REFUSAL = new Refusal(
-            "SQL SECURITY INVOKER for a function that may be DETERMINISTIC",
-            "MariaDB would run it with the rights of each node; create it as NOT DETERMINISTIC, or as an"
-                    + " administrator");
     private static final Refusal AMBIGUITY_REFUSAL = new Refusal(
             "GRANT PROXY or SET STATEMENT with text that depends on the session",
             "other nodes could misread it; use single quotes, and write a quote in a string as ''");
@@ -118,10 +113,6 @@ final class DdlTextRewriter {
             return sql;
         }
         String normalized = VersionComments.disableSkippedByMariaDb(sql, backslashEscapes);
-        if (!session.has(Fact.SUPER)
-                && HiddenSql.definesConstantInvokerFunction(new SqlTokens(normalized, backslashEscapes))) {
-            refusal = Optional.of(INVOKER_REFUSAL);
-        }
         if (HiddenSql.hasForgeableStatement(normalized, backslashEscapes)) {
             refusal = Optional.of(AMBIGUITY_REFUSAL);
         }

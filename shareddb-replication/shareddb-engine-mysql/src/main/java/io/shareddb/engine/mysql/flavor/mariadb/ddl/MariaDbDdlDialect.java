@@ -7,7 +7,6 @@ import io.shareddb.engine.mysql.sql.Grants;
 import io.shareddb.engine.mysql.sql.VersionComments;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -32,9 +31,7 @@ public final class MariaDbDdlDialect implements DdlDialect {
     public String contextQuery(String text, boolean backslashEscapes) {
         String sql = VersionComments.disableSkippedByMariaDb(text, backslashEscapes);
         Optional<Prepared> source = preparedFromExpression(sql, backslashEscapes);
-        boolean needsPrivilege =
-                source.isPresent() || sql.toUpperCase(Locale.ROOT).contains("INVOKER");
-        String facts = SessionFacts.probeExpression(sql, backslashEscapes, needsPrivilege);
+        String facts = SessionFacts.probeExpression(sql, backslashEscapes);
         String prepared = source.map(first -> "IF(LENGTH(" + first.expression() + ")>" + MAX_PREPARED_BYTES
                         + ",NULL,HEX(CONVERT(" + first.expression() + " USING utf8mb4))),@@character_set_client")
                 .orElse("NULL");

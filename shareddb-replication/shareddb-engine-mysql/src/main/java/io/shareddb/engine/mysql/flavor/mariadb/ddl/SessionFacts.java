@@ -24,17 +24,12 @@ record SessionFacts(Set<String> tokens) {
             "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
 
     private static final String TIMESTAMP_NAMED = "data_type='timestamp' AND column_name=";
-    private static final String HAS_SUPER =
-            "EXISTS(SELECT 1 FROM information_schema.user_privileges WHERE privilege_type='SUPER'"
-                    + " AND BINARY REPLACE(grantee,CHAR(39),SPACE(0))=CURRENT_USER())";
 
     /** A property of the session, the server or the affected tables. */
     enum Fact {
         UTF8_IS_UTF8MB4,
         ORACLE,
         SINCE_11_2,
-        /** The account itself, and not only one of its roles, has the privilege {@code SUPER}. */
-        SUPER,
         /** The session's {@code sql_mode} hides options in {@code SHOW CREATE TABLE}. */
         HIDES_OPTIONS,
         /** The table that the first statement alters has the same row order on all engines. */
@@ -54,15 +49,12 @@ record SessionFacts(Set<String> tokens) {
     }
 
     /** Returns an SQL expression that evaluates to the comma-separated facts. */
-    static String probeExpression(String sql, boolean backslashEscapes, boolean needsPrivilege) {
+    static String probeExpression(String sql, boolean backslashEscapes) {
         Set<String> facts = new LinkedHashSet<>();
         facts.add(tokenIf("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
         facts.add(tokenIf("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
         facts.add(tokenIf("@@sql_mode REGEXP " + OPTION_HIDING_MODES, Fact.HIDES_OPTIONS));
         facts.add("CONCAT('+',REPLACE(@@GLOBAL.old_mode,',','+'))");
-        if (needsPrivilege) {
-            facts.add(tokenIf(HAS_SUPER, Fact.SUPER));
-        }
         facts.add(tokenIf("0 /*M!110200 +1 */", Fact.SINCE_11_2));
         for (DdlSetting setting : DdlSetting.values()) {
             String differs = "NOT (" + setting.matchesGlobalCondition() + ")";
