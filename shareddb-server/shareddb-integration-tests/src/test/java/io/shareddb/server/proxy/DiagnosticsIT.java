@@ -103,7 +103,7 @@ class DiagnosticsIT {
                 || (commands.contains(KILL_UNKNOWN) && !commands.get(2).isEmpty());
         return commands.get(commands.size() - 1).equals(SHOW_WARNINGS)
                 ? mayBeLost && response.contains("no longer available")
-                : response.equals("error 1290");
+                : response.equals("error 1235");
     }
 
     private static List<List<String>> sequences() {

@@ -188,7 +188,7 @@ final class MySqlSessions implements SessionFamily {
             return Claim.ENDED;
         } else if (last.startsWith("ERROR 1213 ")) {
             return Claim.ROLLED_BACK;
-        } else if (last.matches("ERROR (1290 HY000 Shared DB refuses|1615) .*")) {
+        } else if (last.matches("ERROR (1235 42000 Shared DB refuses|1615) .*")) {
             return Claim.REFUSED;
         }
         return answer.stream().anyMatch(OWN_WARNING.asPredicate()) ? Claim.UNAVAILABLE : Claim.ANSWERED;

@@ -159,7 +159,7 @@ class QueryAttributesIT {
                         .contains("node");
                 ErrPacket refused = ErrPacket.read(
                         client.query("SET sql_log_bin = 0", attributes).get(0).buffer());
-                assertThat(refused.number()).isEqualTo(1290);
+                assertThat(refused.number()).isEqualTo(1235);
                 ErrPacket interrupted = ErrPacket.read(client.query("KILL QUERY CONNECTION_ID()", attributes)
                         .get(0)
                         .buffer());

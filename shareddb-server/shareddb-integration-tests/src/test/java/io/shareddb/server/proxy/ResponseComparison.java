@@ -16,7 +16,7 @@ final class ResponseComparison {
     /** Matches statements whose responses differ by design: changes to session tracking, and a prepared KILL. */
     private static final Pattern MAY_DIFFER = Pattern.compile("(?i)^\\s*(SET\\b.*session_track_|KILL\\b)");
 
-    private static final Pattern REFUSED_COUNT = Pattern.compile("^ERROR 1290 .* refuses (FOUND_ROWS|ROW_COUNT)");
+    private static final Pattern REFUSED_COUNT = Pattern.compile("^ERROR 1235 .* refuses (FOUND_ROWS|ROW_COUNT)");
 
     private final List<Server> servers;
     private final Pattern mayDiffer;

@@ -191,7 +191,7 @@ class SplitSessionIT {
     void questionAboutALocalReadIsRefusedOrAnsweredCorrectly(String question, String query, String answer) {
         given("SELECT id FROM t"); // A follower that lags sends this read to the leader.
         String outcome = run(admin, question);
-        assertThat(outcome.isEmpty() ? run(admin, query) : outcome).isIn("error 1290", answer);
+        assertThat(outcome.isEmpty() ? run(admin, query) : outcome).isIn("error 1235", answer);
     }
 
     @ParameterizedTest

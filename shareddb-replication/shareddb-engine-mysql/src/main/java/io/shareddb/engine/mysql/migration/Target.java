@@ -100,7 +100,7 @@ final class Target extends Server {
         Set<String> created = new HashSet<>();
         while (true) {
             try {
-                callOrRefuse(statement);
+                call(statement);
                 return;
             } catch (EngineException e) {
                 Matcher missing = MISSING_DEFINER.matcher(String.valueOf(e.getCause()));
@@ -113,26 +113,6 @@ final class Target extends Server {
                 String account = Quoting.identifier(missing.group(1)) + "@" + Quoting.identifier(missing.group(2));
                 execute("CREATE USER IF NOT EXISTS " + account + " REQUIRE SUBJECT " + PLACEHOLDER + " ACCOUNT LOCK");
                 execute("GRANT SELECT, EXECUTE ON *.* TO " + account);
-            }
-        }
-    }
-
-    /** A node has one error for a refusal and for a missing leader. A refusal recurs after another write succeeds. */
-    private void callOrRefuse(Call<?> statement) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                call(statement);
-                return;
-            } catch (IOException e) {
-                if (inTransaction
-                        || !(e.getCause() instanceof EngineException error)
-                        || EngineErrors.code(error) != EngineErrors.OPTION_PREVENTS_STATEMENT) {
-                    throw e;
-                } else if (attempt > 1) {
-                    throw error;
-                }
-                execute("UPDATE " + TABLE + " SET id = 1");
-                execute("COMMIT");
             }
         }
     }
@@ -220,7 +200,7 @@ final class Target extends Server {
             execute("DROP EVENT IF EXISTS " + event.quoted());
         }
         for (SchemaObject event : events) {
-            callOrRefuse(() -> {
+            call(() -> {
                 ProgramCharsets.execute(connection, event.database(), event.settings(), event.sql());
                 return event;
             });

@@ -209,7 +209,7 @@ final class DumpStatements {
             excerpt = excerpt.substring(0, MAX_EXCERPT_CHARS) + "...";
         }
         String message = "Shared DB skipped a statement that the cluster manages itself: " + excerpt;
-        return "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1290, MESSAGE_TEXT = '"
+        return "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1235, MESSAGE_TEXT = '"
                 + message.substring(0, Math.min(MAX_MESSAGE_CHARS, message.length()))
                         .replace("'", "''") + "'";
     }

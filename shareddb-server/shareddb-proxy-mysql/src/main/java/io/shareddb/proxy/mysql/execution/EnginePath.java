@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.proxy.CommitGate;
@@ -84,8 +83,7 @@ final class EnginePath extends BackendPath {
             var unusedTimer =
                     session.channel().eventLoop().schedule(step::stepCompleted, POLL_MILLIS, TimeUnit.MILLISECONDS);
         } else {
-            step.stepFailed(ProxyErrors.refused(
-                    new Refusal("this call", "the leader has not yet read the stored programs; try again")));
+            step.stepFailed(ProxyErrors.definitionsUnreadable());
         }
         return true;
     }

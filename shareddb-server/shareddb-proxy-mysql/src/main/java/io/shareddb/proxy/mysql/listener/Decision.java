@@ -9,13 +9,13 @@ public sealed interface Decision {
         return new Allow();
     }
 
-    /** Answers with error 1290 and SQLSTATE {@code HY000}. The session and its transaction stay open. */
+    /** Answers with error 1235 and SQLSTATE {@code 42000}. The session and its transaction stay open. */
     static Decision refuse(String message) {
-        return new Refuse(1290, "HY000", message);
+        return new Refuse(1235, "42000", message);
     }
 
     /**
-     * Runs {@code sql} instead. A prepared statement must keep its placeholders. The client gets error 1290 if the
+     * Runs {@code sql} instead. A prepared statement must keep its placeholders. The client gets error 1235 if the
      * original has more than 1 MB, if {@code sql} has more than 2 MB, or if the client's character set cannot express
      * either one exactly.
      */

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 public final class DumpedClusterTables {
     /** The statement that is executed instead. It changes nothing and raises a warning. */
     public static final String REPLACEMENT =
-            "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1290, MESSAGE_TEXT = 'Shared DB skipped"
+            "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1235, MESSAGE_TEXT = 'Shared DB skipped"
                     + " the tables that the cluster manages itself: API tokens, logouts and the audit log'";
 
     private static final String DATABASE = "shareddb";

@@ -64,7 +64,7 @@ public enum StateKind {
         CARRIED_OVER,
         /** The next use gets error 1213, and ends any transaction. */
         ROLLS_BACK,
-        /** Each use gets error 1290 or a notice, until a statement replaces the state. */
+        /** Each use gets error 1235 or a notice, until a statement replaces the state. */
         USE_IS_REFUSED,
         /** A use gets error 1053, unless the engine shows that the session has set the value again. */
         USE_ENDS_SESSION,

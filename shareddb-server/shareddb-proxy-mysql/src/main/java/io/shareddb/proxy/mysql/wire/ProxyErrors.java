@@ -21,6 +21,7 @@ public final class ProxyErrors {
     /** The engine's error for a statement that it cannot parse. */
     public static final int SYNTAX_ERROR = 1064;
 
+    private static final int NOT_SUPPORTED = 1235;
     private static final int CONNECTION_LOST = 2013; // No engine sends this client-side error.
     private static final int NOT_LEADER = 9001; // No engine uses this number.
     private static final int UNTRACEABLE = 9002;
@@ -121,16 +122,15 @@ public final class ProxyErrors {
 
     public static ErrPacket refusedCommand(String name) {
         return new ErrPacket(
-                1235,
+                NOT_SUPPORTED,
                 "42000",
                 name + " is not supported by Shared DB: it would bypass replication and affect one engine only");
     }
 
+    /** Returns a permanent refusal. Drivers would take error 1290 for a read-only server, and retry elsewhere. */
     public static ErrPacket refused(StatementPolicy.Refusal refusal) {
         return new ErrPacket(
-                OPTION_PREVENTS_STATEMENT,
-                "HY000",
-                "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
+                NOT_SUPPORTED, "42000", "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
     }
 
     public static ErrPacket noLeader(Duration waited) {

@@ -112,7 +112,7 @@ final class MySqlDdlDialect implements DdlDialect {
     private static String signal(Refusal refusal) {
         return String.format(
                 Locale.ROOT,
-                "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='%.128s'",
+                "SIGNAL SQLSTATE '42000' SET MYSQL_ERRNO=1235, MESSAGE_TEXT='%.128s'",
                 "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
     }
 

@@ -51,7 +51,7 @@ final class SqlBlock {
 
     /** Adds a statement that raises error 1235 with the given message. */
     void addError(String message) {
-        addStatement("SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1235, MESSAGE_TEXT=" + literal(message));
+        addStatement("SIGNAL SQLSTATE '42000' SET MYSQL_ERRNO=1235, MESSAGE_TEXT=" + literal(message));
     }
 
     @Override
