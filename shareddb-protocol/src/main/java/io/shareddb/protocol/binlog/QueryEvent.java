@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
  * @param text the statement, in the {@linkplain #charset client's character set}
  */
 public record QueryEvent(long threadId, int error, String database, Bytes text) {
-    public static final long ANSI_QUOTES = 1 << 2;
     public static final long NO_BACKSLASH_ESCAPES = 1 << 20;
 
     private static final int STATUS_OFFSET = EventHeader.BYTES + 13;
@@ -93,12 +92,6 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
         if (mode >= 0) {
             event.setLongLE(mode, event.getLongLE(mode) & ~NO_BACKSLASH_ESCAPES);
         }
-    }
-
-    /** Returns whether the {@code sql_mode} of {@code event} has {@code flag}. */
-    public static boolean hasMode(ByteBuf event, long flag) {
-        int offset = findStatus(event, SQL_MODE);
-        return offset >= 0 && (event.getLongLE(offset) & flag) != 0;
     }
 
     /** Returns the index of a status variable's value, or -1. The search ends at an unknown variable. */

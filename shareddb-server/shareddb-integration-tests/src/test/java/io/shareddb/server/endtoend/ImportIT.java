@@ -360,7 +360,13 @@ class ImportIT {
                             + " FOR CREATE TABLE shop.t (a INT)\"",
                     "SET sql_mode=NO_BACKSLASH_ESCAPES",
                     "EXECUTE p");
-            assertThat(awaitExit(following, 1)).contains("may have read this statement differently");
+            String refusal = awaitExit(following, 1).strip();
+            assertThat(refusal).contains("may have read this statement differently");
+            node.execute("CREATE TABLE shop.t (a INT)", "CREATE TABLE shop.taken (a INT)");
+            execute(source, "CREATE TABLE shop.taken (a INT)");
+            String position = refusal.substring(refusal.lastIndexOf(' ') + 1);
+            assertThat(awaitExit(start("start", source, node, "--ddl-applied", position), 1))
+                    .contains("'taken' already exists");
             assertThat(count(node, "mysql.proc WHERE db = 'shop'")).isOne();
         }
     }
