@@ -83,6 +83,26 @@ class GeneratedStatementsIT {
     }
 
     @Test
+    @Tag(Tags.BOTH_PRODUCTS)
+    void allEnginesUseTheStorageEngineOfTheSession() throws Exception {
+        List<String> statements = List.of(
+                "SET @saved = @@default_storage_engine, default_storage_engine = MyISAM",
+                "CREATE TABLE a (id INT PRIMARY KEY)",
+                "CREATE TABLE b SELECT 1 id",
+                "SET default_storage_engine = MEMORY",
+                "CREATE TABLE c (id INT)",
+                "SET default_storage_engine = @saved",
+                "CREATE TABLE d (id INT)");
+        assertThat(runAndCompare(statements, "default engines")).isEmpty();
+        String engines = "SELECT engine FROM information_schema.tables WHERE table_schema = 'gen' ORDER BY table_name";
+        for (TestNode node : cluster.nodes()) {
+            try (Connection engine = node.connectEngine(); Statement statement = engine.createStatement()) {
+                assertThat(Engines.column(statement, engines)).containsExactly("MyISAM", "MyISAM", "InnoDB", "InnoDB");
+            }
+        }
+    }
+
+    @Test
     @Tag(Tags.MARIADB)
     void refusalCoversPreparedAndLongStatementsThroughAFollower() throws Exception {
         cluster.leader().execute("CREATE DATABASE gen", "CREATE TABLE gen.表 (u INT UNIQUE, n INT, KEY (n))");

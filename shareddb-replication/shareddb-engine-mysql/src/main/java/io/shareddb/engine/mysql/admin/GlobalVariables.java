@@ -50,6 +50,7 @@ public final class GlobalVariables {
     /** A condition that selects the variables that can affect the success or the result of a DDL statement. */
     private static final String AFFECTS_DDL = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
             + "'innodb_file_per_table','innodb_ft_server_stopword_table','log_bin_trust_function_creators',"
+            + "'default_storage_engine',"
             + Stream.of(DdlSetting.values())
                     .map(setting -> "'" + setting.variable() + "'")
                     .collect(Collectors.joining(","))

@@ -18,9 +18,6 @@ public final class RefusalTableBuilder {
     public static final String BINLOG_REASON = "the change would be missing on the other nodes; leave it on";
     public static final String PLUGIN_REASON = "it changes one node only; start every node with the plugin instead";
     public static final String SHUTDOWN_REASON = "it would stop the engine of one node; stop the node instead";
-    public static final String STORAGE_ENGINE_REASON =
-            "it is not replicated, so followers would use another storage engine; name the"
-                    + " storage engine in CREATE TABLE";
 
     private final List<Statement> statements = new ArrayList<>();
     private final List<Variable> variables = new ArrayList<>();
@@ -36,7 +33,7 @@ public final class RefusalTableBuilder {
         addCommonStatements(product);
         addCommonVariables();
         tables("SHAREDDB_VARIABLES");
-        hints("sql_log_ binlog flush_log_at gtid server read_only event_scheduler storage_engine secure_transport");
+        hints("sql_log_ binlog flush_log_at gtid server read_only event_scheduler secure_transport");
         hints("slave replica relay_log master expire_logs offline_mode reset purge restart plugin component shutdown");
         hints("kill mysql privileges shareddb_operator shareddb_api_ shareddb_variables");
     }
@@ -62,7 +59,6 @@ public final class RefusalTableBuilder {
         variableExcept("SQL_LOG_BIN", "1 ON TRUE DEFAULT", BINLOG_REASON);
         variableExcept("BINLOG_FORMAT", "ROW DEFAULT", "only row-based logging gives the same result on every node");
         variableExcept("EVENT_SCHEDULER", "1 ON", "the cluster runs scheduled events on the leader only");
-        variableExcept("DEFAULT_STORAGE_ENGINE", "INNODB DEFAULT", STORAGE_ENGINE_REASON);
         variableExcept(
                 "REQUIRE_SECURE_TRANSPORT",
                 "0 OFF FALSE DEFAULT",

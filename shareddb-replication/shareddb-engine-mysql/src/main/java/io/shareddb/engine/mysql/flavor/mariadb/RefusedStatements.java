@@ -4,7 +4,6 @@ import static io.shareddb.engine.mysql.sql.RefusalTableBuilder.BINLOG_REASON;
 import static io.shareddb.engine.mysql.sql.RefusalTableBuilder.PLUGIN_REASON;
 import static io.shareddb.engine.mysql.sql.RefusalTableBuilder.REPLICATION_REASON;
 import static io.shareddb.engine.mysql.sql.RefusalTableBuilder.SHUTDOWN_REASON;
-import static io.shareddb.engine.mysql.sql.RefusalTableBuilder.STORAGE_ENGINE_REASON;
 
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import io.shareddb.engine.mysql.sql.RefusalTableBuilder;
@@ -16,7 +15,6 @@ final class RefusedStatements {
             .statements("INSTALL UNINSTALL", "SONAME", PLUGIN_REASON)
             .statements("SHUTDOWN", "WAIT", SHUTDOWN_REASON)
             .variableExcept("SKIP_REPLICATION", "0 OFF FALSE DEFAULT", BINLOG_REASON)
-            .variableExcept("STORAGE_ENGINE", "INNODB DEFAULT", STORAGE_ENGINE_REASON)
             .variableExcept(
                     "INNODB_FT_USER_STOPWORD_TABLE",
                     "NULL DEFAULT",

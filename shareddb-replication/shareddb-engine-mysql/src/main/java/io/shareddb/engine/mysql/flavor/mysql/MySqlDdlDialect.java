@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.sql.AlterTable;
@@ -70,26 +71,27 @@ final class MySqlDdlDialect implements DdlDialect {
         return DdlParser.mayContainDdl(sql);
     }
 
-    /** Returns a query for the index of the first hazard whose condition is true. */
+    /** Returns a query for the index of the first hazard whose condition is true, or else for the default engine. */
     @Override
     public String contextQuery(String sql, boolean backslashEscapes) {
         List<Hazard> hazards = hazardsOutsideRoutines(sql, backslashEscapes);
         return IntStream.range(0, hazards.size())
                 .mapToObj(i -> "IF(" + hazards.get(i).condition() + "," + i + ",NULL),")
-                .collect(Collectors.joining("", "SELECT CAST(COALESCE(", "NULL) AS BINARY) LIMIT 1"));
+                .collect(Collectors.joining("", "SELECT CAST(CONVERT(COALESCE(", DefaultEngine.EXPRESSION + ") USING ascii) AS BINARY) LIMIT 1"));
     }
 
     @Override
     public RewriteResult rewrite(
             String sql, boolean backslashEscapes, String probeResult, Predicate<String> isTemporary) {
-        if (!probeResult.isEmpty()) {
+        if (probeResult.matches("\\d+")) {
             Hazard detected = hazardsOutsideRoutines(sql, backslashEscapes).get(Integer.parseInt(probeResult));
             return new RewriteResult(sql, List.of(), Optional.of(detected.refusal()));
         }
         if (DdlParser.parse(sql, backslashEscapes, false, isTemporary).stream().anyMatch(DdlStatement::likeTemporary)) {
             return new RewriteResult(sql, List.of(), Optional.of(LIKE_TEMPORARY_REFUSAL));
         }
-        return RewriteResult.of(withChecksInRoutines(MemoryTables.withInnoDb(sql, backslashEscapes), backslashEscapes));
+        String text = DefaultEngine.makeExplicit(sql, backslashEscapes, probeResult);
+        return RewriteResult.of(withChecksInRoutines(MemoryTables.withInnoDb(text, backslashEscapes), backslashEscapes));
     }
 
     private static String withChecksInRoutines(String sql, boolean backslashEscapes) {

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
@@ -116,7 +117,8 @@ final class DdlTextRewriter {
         if (HiddenSql.hasForgeableStatement(normalized, backslashEscapes)) {
             refusal = Optional.of(AMBIGUITY_REFUSAL);
         }
-        String rewritten = rewriteStatements(normalized, prepared, outer);
+        String engine = outer == Placement.NESTED ? "" : session.defaultEngine();
+        String rewritten = rewriteStatements(DefaultEngine.makeExplicit(normalized, backslashEscapes, engine), prepared, outer);
         return rewritten.equals(normalized) ? sql : rewritten;
     }
 

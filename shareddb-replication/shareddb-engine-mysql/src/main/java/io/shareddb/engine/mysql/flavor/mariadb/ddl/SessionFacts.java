@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
@@ -55,6 +56,7 @@ record SessionFacts(Set<String> tokens) {
         facts.add(tokenIf("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
         facts.add(tokenIf("@@sql_mode REGEXP " + OPTION_HIDING_MODES, Fact.HIDES_OPTIONS));
         facts.add("CONCAT('+',REPLACE(@@GLOBAL.old_mode,',','+'))");
+        facts.add("CONCAT('='," + DefaultEngine.EXPRESSION + ")");
         facts.add(tokenIf("0 /*M!110200 +1 */", Fact.SINCE_11_2));
         for (DdlSetting setting : DdlSetting.values()) {
             String differs = "NOT (" + setting.matchesGlobalCondition() + ")";
@@ -103,6 +105,11 @@ record SessionFacts(Set<String> tokens) {
                 .filter(token -> token.startsWith("+"))
                 .collect(Collectors.joining())
                 .replace('+', ',');
+    }
+
+    /** Returns the value of {@link DefaultEngine#EXPRESSION}, whose token starts with an equals sign. */
+    String defaultEngine() {
+        return tokens.stream().filter(token -> token.startsWith("=")).collect(Collectors.joining()).replace("=", "");
     }
 
     boolean has(Fact fact) {
