@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.sql;
 
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -36,15 +36,19 @@ public final class MemoryTables {
             while (tokens.get(head).begin() < ddl.head()) {
                 head++;
             }
-            List<Integer> values =
-                    TABLE_DDL.matcher(ddl.code()).lookingAt() ? findOptionValues(tokens, head) : List.of();
+            Set<Integer> values =
+                    TABLE_DDL.matcher(ddl.code()).lookingAt() ? findOptionValues(tokens, head) : Set.of();
             if (values.stream()
                     .anyMatch(index ->
                             MEMORY_ENGINE_NAMES.contains(tokens.get(index).upper()))) {
-                for (int valueIndex : values) {
-                    out.append(sql, copied, tokens.get(valueIndex).begin())
-                            .append(tokens.is(valueIndex, "FIXED") ? "DYNAMIC" : "`InnoDB`");
-                    copied = tokens.get(valueIndex).end();
+                for (int i = head; !tokens.isEnd(i); i++) {
+                    // MariaDB's InnoDB cannot look rows up by a unique hash key.
+                    boolean hash = tokens.is(i, "HASH") && tokens.is(i - 1, "USING");
+                    if (hash || values.contains(i)) {
+                        out.append(sql, copied, tokens.get(i).begin())
+                                .append(hash ? "BTREE" : tokens.is(i, "FIXED") ? "DYNAMIC" : "`InnoDB`");
+                        copied = tokens.get(i).end();
+                    }
                 }
             }
         }
@@ -55,8 +59,8 @@ public final class MemoryTables {
      * Returns the indexes of the tokens that specify MEMORY as the engine of the table or of a partition, or that
      * specify the row format {@code FIXED}, which InnoDB rejects.
      */
-    private static List<Integer> findOptionValues(StatementTokens tokens, int head) {
-        List<Integer> found = new ArrayList<>();
+    private static Set<Integer> findOptionValues(StatementTokens tokens, int head) {
+        Set<Integer> found = new HashSet<>();
         int index = head;
         while (!tokens.isEnd(index) && !tokens.is(index, "SELECT")) {
             int value = tokens.isSymbol(index + 1, '=') ? index + 2 : index + 1;

@@ -24,11 +24,11 @@ class MemoryTablesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "CREATE TABLE t (a INT) ENGINE=MEMORY ROW_FORMAT=FIXED",
+                "CREATE TABLE t (a INT, UNIQUE (a) USING HASH) ENGINE=MEMORY ROW_FORMAT=FIXED",
                 "CREATE TABLE t (a INT) ROW_FORMAT FIXED, ENGINE=MEMORY"
             })
-    void fixedRowFormatBecomesDynamic(String sql) {
-        assertThat(rewritten(sql)).isEqualTo(sql.replace("MEMORY", "`InnoDB`").replace("FIXED", "DYNAMIC"));
+    void rowFormatAndKeysSuitInnoDb(String sql) {
+        assertThat(rewritten(sql)).isEqualTo(sql.replace("MEMORY", "`InnoDB`").replace("FIXED", "DYNAMIC").replace("HASH", "BTREE"));
     }
 
     @ParameterizedTest
