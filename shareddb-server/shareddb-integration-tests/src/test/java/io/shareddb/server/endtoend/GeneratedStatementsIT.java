@@ -104,6 +104,18 @@ class GeneratedStatementsIT {
 
     @Test
     @Tag(Tags.MARIADB)
+    void storedLocalTimeIsEqualOnAllEngines() throws Exception {
+        List<String> statements = Objects.requireNonNull(readSections("time-zones.txt").get("stored columns"));
+        try (Connection client = cluster.leader().connectEngine(); Statement statement = client.createStatement()) {
+            boolean recomputes = Engines.column(statement, "SELECT 0 /*M!110200 + 1 */").contains("1");
+            assertThat(runAndCompare(statements, "time zones"))
+                    .map(error -> error.split(": Shared DB refuses", -1)[0])
+                    .isEqualTo(statements.stream().filter(sql -> recomputes && sql.endsWith("-- refused")).toList());
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
     void refusalCoversPreparedAndLongStatementsThroughAFollower() throws Exception {
         cluster.leader().execute("CREATE DATABASE gen", "CREATE TABLE gen.表 (u INT UNIQUE, n INT, KEY (n))");
         for (String charset : List.of("UTF-8", "SJIS")) {

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.hazard;
 
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
@@ -197,6 +198,31 @@ final class Definitions implements AutoCloseable {
 
     boolean hasAmbiguousRows(Name table) {
         return ambiguous.computeIfAbsent(table, unused -> catalog.hasAmbiguousRows(table.database(), table.name()));
+    }
+
+    /** Returns whether appliers compute a stored column of the table again, with a result that depends on the zone. */
+    boolean storesLocalTime(Name table) {
+        List<Column> all = mariaDb ? columnsOf(table) : List.of();
+        return all.stream().anyMatch(column -> column.extra().contains("STORED") && !column.isPeriod())
+                && all.stream().anyMatch(column -> dependsOnZone(column, all))
+                && session.value("SELECT 0 /*M!110200 + 1 */").equals("1");
+    }
+
+    private static boolean dependsOnZone(Column column, List<Column> all) {
+        if (!column.isGenerated() || column.isPeriod()) {
+            return false;
+        }
+        String code = column.generation();
+        for (Column input : all) {
+            if (input.dataType().equals("timestamp")) {
+                String name = Quoting.identifier(input.name());
+                code = code.replace("unix_timestamp(" + name + ")", "").replace(name + " is ", "");
+                if (input.equals(column) || code.contains(name)) {
+                    return true;
+                }
+            }
+        }
+        return code.contains("unix_timestamp(") || code.contains("from_unixtime(");
     }
 
     List<ForeignKey> keysOf(Name table) {

@@ -12,9 +12,10 @@ import java.util.Set;
  * @param sources the tables and views that the statement reads
  * @param fillsNewTable whether the statement is a {@code CREATE TABLE … SELECT}
  * @param setsKeyChecks whether the statement assigns {@code foreign_key_checks}
+ * @param setsZone whether the statement assigns {@code time_zone}
  */
 public record Footprint(
-        Set<Change> changes, Set<Call> calls, Set<Name> sources, boolean fillsNewTable, boolean setsKeyChecks) {
+        Set<Change> changes, Set<Call> calls, Set<Name> sources, boolean fillsNewTable, boolean setsKeyChecks, boolean setsZone) {
     /** An upper estimate of the memory for each of the names that {@link #size} counts. */
     public static final int BYTES_PER_NAME = 256;
 

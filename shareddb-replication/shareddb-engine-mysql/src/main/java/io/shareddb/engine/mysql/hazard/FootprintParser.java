@@ -121,9 +121,11 @@ public final class FootprintParser {
         }
         boolean assigns = false;
         boolean setsKeyChecks = false;
+        boolean setsZone = false;
         while (!is(";")) {
             assigns |= is("SET");
             setsKeyChecks |= assigns && isAssigned() && lastPart().equals("foreign_key_checks");
+            setsZone |= assigns && isAssigned() && String.join(".", path).matches("(?i)(session.|local.)?time_zone");
             prepares |= is("PREPARE") || is("IMMEDIATE");
             switch (BEFORE_EVENT_NAME.contains(previousKeyword) ? "" : keyword) {
                 case "INSERT", "REPLACE", "LOAD" -> readInsert();
@@ -137,8 +139,8 @@ public final class FootprintParser {
             }
         }
         Footprint footprint = new Footprint(
-                Set.copyOf(changes), Set.copyOf(calls), Set.copyOf(sources), fillsNewTable, setsKeyChecks);
-        if (footprint.size() > 0 || (setsKeyChecks && origin == Origin.PROGRAM)) {
+                Set.copyOf(changes), Set.copyOf(calls), Set.copyOf(sources), fillsNewTable, setsKeyChecks, setsZone);
+        if (footprint.size() > 0 || setsZone || (setsKeyChecks && origin == Origin.PROGRAM)) {
             add(footprint);
         }
         changes.clear();

@@ -36,6 +36,12 @@ public final class HazardCheck {
         /** Consecutive rows of a table share one event, which has the flag of its first row. */
         SWITCHED_KEY_CHECKS("a trigger or a function sets foreign_key_checks and changes %s, but the binlog does not"
                 + " record that variable for each row; set it outside the statement"),
+        /** From 11.2, MariaDB's applier computes stored columns again. A session in the global zone is safe. */
+        LOCAL_TIME("followers compute a stored column of %s in the global time zone, and this session has another one;"
+                + " send SET time_zone = DEFAULT first"),
+        /** Like {@link #LOCAL_TIME}, but the zone is unknown before the statement runs. */
+        SWITCHED_ZONE("it sets time_zone, but followers compute a stored column of %s in the global time zone;"
+                + " remove that assignment"),
         /** The engine logs the row as it read it, although an unlogged cascade has changed it since. */
         ROW_CHANGED_TWICE("it can change a row of %s both directly and through a foreign key's cascade, which the"
                 + " binlog omits; change the parent in a separate statement or in an AFTER trigger");
@@ -63,6 +69,11 @@ public final class HazardCheck {
      */
     public record Result(Optional<Finding> finding, boolean complete) {
         public static final Result SAFE = new Result(Optional.empty(), true);
+
+        /** Returns whether the finding applies only to a session outside the global time zone. */
+        public boolean needsGlobalZone() {
+            return finding.isPresent() && finding.get().hazard() == Hazard.LOCAL_TIME;
+        }
     }
 
     private final Definitions definitions;
@@ -84,7 +95,7 @@ public final class HazardCheck {
             Optional<Finding> finding = definitions.withPrograms(statements.stream()).stream()
                     .flatMap(statement -> check.inChanges(statement).or(() -> check.inPrograms(statement)).stream())
                     .findFirst();
-            return new Result(finding, definitions.isComplete());
+            return new Result(finding.or(() -> check.inStoredColumns(statements)), definitions.isComplete());
         }
     }
 
@@ -102,6 +113,14 @@ public final class HazardCheck {
             }
         }
         return Optional.empty();
+    }
+
+    private Optional<Finding> inStoredColumns(Set<Footprint> statements) {
+        Set<Footprint> all = definitions.withPrograms(statements.stream());
+        Hazard hazard = all.stream().anyMatch(Footprint::setsZone) ? Hazard.SWITCHED_ZONE : Hazard.LOCAL_TIME;
+        return all.stream().flatMap(definitions::changesOf)
+                .filter(change -> change.kind() != Kind.DELETE && definitions.storesLocalTime(change.table()))
+                .findFirst().map(change -> new Finding(hazard, change.table()));
     }
 
     private Optional<Finding> inPrograms(Footprint statement) {

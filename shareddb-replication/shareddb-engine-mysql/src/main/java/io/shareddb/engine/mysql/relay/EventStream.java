@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.relay;
 
+import io.shareddb.protocol.wire.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.changes.EventCursor;
@@ -126,6 +127,7 @@ final class EventStream {
         StatementRepair repair = new StatementRepair(transaction, keys);
         RowOrder order = new RowOrder(keys);
         boolean mariaDb = false;
+        boolean zoneReset = false;
         while (cursor.next()) {
             mariaDb |= cursor.type() == EventType.MARIADB_GTID;
             if (cursor.type() == EventType.GTID) {
@@ -138,8 +140,19 @@ final class EventStream {
             } else if (mariaDb && cursor.type() == EventType.QUERY && cursor.length() > EMPTY_QUERY_BYTES) {
                 removeHiddenSql(cursor);
             }
+            if (mariaDb && !zoneReset && cursor.type() == EventType.TABLE_MAP) {
+                resetZone();
+                zoneReset = true;
+            }
             copyRepaired(cursor, repair, order);
         }
+    }
+
+    /** MariaDB's applier keeps the time zone of an earlier statement, and would compute generated columns in it. */
+    private void resetZone() throws IOException {
+        ByteBuf event = Unpooled.buffer();
+        new QueryEvent(0, 0, "", Bytes.utf8("SET time_zone=DEFAULT")).write(event, dialect.serverId(), Checksum.CRC32);
+        copyEvent(EventCursor.at(event));
     }
 
     /**
@@ -168,6 +181,7 @@ final class EventStream {
         gtid.next();
         dialect.adaptToMerge(gtid.readFully(), transactions);
         copyEvent(gtid);
+        resetZone();
         RowOrder order = new RowOrder(keys);
         for (TransactionRecord transaction : transactions) {
             EventCursor cursor = new EventCursor(transaction, scratch);

@@ -248,33 +248,6 @@ public final class DdlParser {
         return "";
     }
 
-    /** Returns the SQL conditions under which a stored column without {@code optOut} depends on the time zone. */
-    public static Stream<String> localTimeConditions(
-            String ddl, boolean backslashEscapes, String optOut, UnaryOperator<String> wasTimestamp) {
-        StatementTokens tokens = new StatementTokens(ddl, backslashEscapes);
-        Set<String> declared = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        List<Integer> inputs = new ArrayList<>();
-        for (int i = 0; i < tokens.size(); i++) {
-            int end = tokens.is(i, "AS") && tokens.isSymbol(i + 1, '(') ? tokens.closingParenthesis(i + 1) + 1 : -1;
-            if (tokens.is(i, "TIMESTAMP")) {
-                declared.add(tokens.get(i - 1).text());
-            } else if ((tokens.is(end, "STORED") || tokens.is(end, "PERSISTENT"))
-                    && !tokens.text(end, tokens.endOfItem(end)).contains(optOut)) {
-                if (tokens.normalizedText(i - 6, i).matches("(?i).* TIMESTAMP[ ()\\d]*(GENERATED ALWAYS)?")) {
-                    return Stream.of("TRUE");
-                }
-                IntStream.range(i + 2, end).forEach(inputs::add);
-            }
-        }
-        return inputs.stream().map(i -> {
-            String name = tokens.get(i).text();
-            String input = declared.contains(name) ? "TRUE" : wasTimestamp.apply(name);
-            boolean inert = tokens.is(i - 2, "ISNULL") || tokens.is(i + 1, "IS") || tokens.isSymbol(i + 1, '(');
-            inert |= tokens.text(i, i + 1).matches("(?s)'.*|\\p{Punct}|\\d+");
-            return tokens.is(i - 2, "UNIX_TIMESTAMP") ? "NOT " + input : inert ? "FALSE" : input;
-        });
-    }
-
     /** Returns whether {@code sql} defines a routine or a view whose name, definer or comment is not ASCII. */
     public static boolean hasNonAsciiHeader(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);

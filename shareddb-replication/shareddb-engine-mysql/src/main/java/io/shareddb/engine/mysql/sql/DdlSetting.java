@@ -24,6 +24,10 @@ public enum DdlSetting {
     OLD_MODE("\\b_?utf8(\\b|_)"),
     OLD_PASSWORDS("\\b(PASSWORD\\s*[(]|IDENTIFIED\\s+BY\\b)");
 
+    /** An SQL condition that is true if the session has the time zone in which appliers compute stored columns. */
+    public static final String HAS_GLOBAL_ZONE = "(@@time_zone=@@GLOBAL.time_zone OR REPLACE(CONCAT(@@time_zone,"
+            + "@@GLOBAL.time_zone),'SYSTEM',@@system_time_zone) REGEXP '^((Etc/)?UTC|[+]00:00)+$')";
+
     private final @Nullable Pattern usagePattern;
 
     DdlSetting() {

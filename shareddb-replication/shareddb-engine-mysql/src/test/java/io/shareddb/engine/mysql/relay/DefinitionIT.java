@@ -94,7 +94,6 @@ class DefinitionIT {
                 run(session, "SELECT * FROM renamed");
                 runRandomDdl(fixture, session, new Random(seed));
                 checkDynamicSql(fixture, session);
-                checkStoredColumns(fixture.flavor.ddl(), session);
                 rollBackDuringCopy(fixture, leader, session);
                 addSerialColumnDuringWrites(fixture, leader, session);
                 run(session, "SET innodb_ft_enable_stopword = 0");
@@ -195,30 +194,6 @@ class DefinitionIT {
 
             run(leader, block.formatted("a',1) FOR DROP DATABASE d #"));
             awaitRefusal(follower);
-        }
-    }
-
-    private static void checkStoredColumns(DdlDialect dialect, Connection session) throws SQLException {
-        String columns = "ts TIMESTAMP NULL, dt DATETIME, day DATE AS (DATE(dt)) STORED";
-        run(session, "CREATE TABLE zoned (" + columns + ")");
-        String version = session.getMetaData().getDatabaseProductVersion();
-        boolean recomputes = !version.matches("(5.5.5-)?(10|11\\.[01])\\..*");
-        Map<String, Boolean> dependsOnZone = Map.of(
-                "g DATE AS (DATE(ts)) STORED", true,
-                "g CHAR(30) GENERATED ALWAYS AS (`TS`) PERSISTENT", true,
-                "g TIMESTAMP(6) AS (dt) STORED", true,
-                "g INT AS (UNIX_TIMESTAMP(dt)) STORED", true,
-                "g DATE AS (DATE(ts)) STORED COMMENT 'recompute in copies'", false,
-                "g DATE AS (DATE(ts)) VIRTUAL", false,
-                "g INT AS (UNIX_TIMESTAMP(ts)) STORED", false,
-                "g TEXT AS (IF(ts IS NULL OR ISNULL(ts), 'ts', dt)) STORED", false);
-        for (var column : dependsOnZone.entrySet()) {
-            for (String start : List.of("CREATE TABLE z (" + columns + ", ", "ALTER TABLE zoned ADD (")) {
-                String sql = start + column.getKey() + ")";
-                assertThat(rewrite(dialect, session, sql).refusal().isPresent())
-                        .as(sql)
-                        .isEqualTo(recomputes && column.getValue());
-            }
         }
     }
 

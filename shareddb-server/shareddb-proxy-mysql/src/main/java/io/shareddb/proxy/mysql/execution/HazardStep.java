@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
@@ -157,6 +158,8 @@ record HazardStep(
             Set<Footprint> statements, long startNanos, @Nullable Result result, @Nullable Throwable failure) {
         if (!backend.channel().isActive() || !session.channel().isActive()) {
             step.stepCompleted();
+        } else if (result != null && result.needsGlobalZone()) {
+            requireGlobalZone(refusal(result.finding().orElseThrow(), statements));
         } else if (result != null && result.finding().isPresent()) {
             step.stepFailed(ProxyErrors.refused(refusal(result.finding().get(), statements)));
         } else if (!Result.SAFE.equals(result) && System.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
@@ -170,6 +173,20 @@ record HazardStep(
             request.markHazardsChecked();
             step.stepCompleted();
         }
+    }
+
+    private void requireGlobalZone(Refusal refusal) {
+        backend.diagnostics().clear();
+        InternalQuery.run(backend, "SELECT " + DdlSetting.HAS_GLOBAL_ZONE + " LIMIT 1").thenAccept(result -> {
+            if (result.isLost()) {
+                step.stepCompleted();
+            } else if (result.value().orElse("").contains("1")) {
+                request.markHazardsChecked();
+                step.stepCompleted();
+            } else {
+                step.stepFailed(result.error().orElseGet(() -> ProxyErrors.refused(refusal)));
+            }
+        });
     }
 
     /** The engine has not checked the account's privileges yet, so the error reveals no name in another database. */

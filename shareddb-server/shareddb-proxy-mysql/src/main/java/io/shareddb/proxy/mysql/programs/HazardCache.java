@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.programs;
 
+import java.util.Optional;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -29,7 +30,7 @@ public final class HazardCache {
     /** The log commits DDL before the engine does, so a result from this period is checked once more. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
-    private record Entry(long version, boolean provisional) {}
+    private record Entry(long version, boolean provisional, Result result) {}
 
     private final Function<Set<Footprint>, Result> check;
     private final Cache<Set<Footprint>, Entry> entries = Caffeine.newBuilder()
@@ -77,25 +78,29 @@ public final class HazardCache {
 
     /** Returns whether the statements are known to have no hazard. */
     public boolean isSafe(Set<Footprint> statements) {
-        Entry entry = entries.getIfPresent(statements);
-        return entry != null && entry.version() == version.get() && (!entry.provisional() || isSettling());
+return cached(statements).filter(Result.SAFE::equals).isPresent();
+}
+
+private Optional<Result> cached(Set<Footprint> statements) {
+return Optional.ofNullable(entries.getIfPresent(statements)).filter(entry -> entry.version() == version.get() && (!entry.provisional() || isSettling())).map(Entry::result);
     }
 
     /** Checks the statements. The result completes on another thread, fails with the check, and can be cancelled. */
     public CompletableFuture<Result> find(Set<Footprint> statements) {
         ThreadPoolExecutor executor = names(statements) > MAX_ORDINARY_NAMES ? largeChecks : ordinaryChecks;
         CompletableFuture<Result> result = new CompletableFuture<>();
-        return result.completeAsync(() -> isSafe(statements) ? Result.SAFE : load(statements), task -> {
+        return result.completeAsync(() -> cached(statements).orElseGet(() -> load(statements)), task -> {
             executor.execute(task);
             var unused = result.whenComplete((done, failure) -> executor.remove(task));
         });
     }
 
     private Result load(Set<Footprint> statements) {
-        Entry entry = new Entry(version.get(), isSettling());
+        long checkedVersion = version.get();
+boolean provisional = isSettling();
         Result result = check.apply(statements);
-        if (result.equals(Result.SAFE)) {
-            entries.put(statements, entry);
+        if (result.equals(Result.SAFE) || (result.complete() && result.needsGlobalZone())) {
+            entries.put(statements, new Entry(checkedVersion, provisional, result));
         }
         return result;
     }

@@ -70,10 +70,10 @@ final class DdlTextRewriter {
     private static final Refusal VERSIONING_REFUSAL = new Refusal(
             "system versioning by transaction ids or with partitions by LIMIT",
             "each engine would keep a different history; use TIMESTAMP(6) columns, and partitions by INTERVAL");
+    private static final Pattern STORED_COLUMN = Pattern.compile("(?i)[)] (STORED|PERSISTENT) ");
     private static final Refusal LOCAL_TIME_REFUSAL = new Refusal(
-            "a stored generated column that depends on the time zone",
-            "other nodes would compute it in their own zone; make it VIRTUAL, set it in a trigger, or, if all writers"
-                    + " use the global time zone, add COMMENT 'recompute in copies'");
+            "CREATE TABLE ... SELECT with a stored generated column in this time zone",
+            "followers would compute it in the global zone; send SET time_zone = DEFAULT first");
     private static final Refusal ORACLE_MODE_REFUSAL = new Refusal(
             "this ALTER TABLE under sql_mode=ORACLE",
             "other nodes would compute different values for existing rows; use another sql_mode");
@@ -183,7 +183,7 @@ final class DdlTextRewriter {
         if (NODE_LOCAL_VERSIONING.matcher(ddl.code()).find()) {
             refusal = Optional.of(VERSIONING_REFUSAL);
         }
-        if (session.has(Fact.STORES_LOCAL_TIME) && session.has(Fact.SINCE_11_2)) { // Older appliers keep the value.
+if (session.has(Fact.SINCE_11_2) && !session.has(Fact.GLOBAL_ZONE) && ddl.isCreateTableAsSelect() && STORED_COLUMN.matcher(ddl.code()).find()) {
             refusal = Optional.of(LOCAL_TIME_REFUSAL);
         }
         if (ddl.likeTemporary()) {

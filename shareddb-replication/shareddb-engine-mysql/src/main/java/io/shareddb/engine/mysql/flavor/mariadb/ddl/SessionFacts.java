@@ -24,7 +24,6 @@ record SessionFacts(Set<String> tokens) {
     static final String OPTION_HIDING_MODES =
             "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
 
-    private static final String TIMESTAMP_NAMED = "data_type='timestamp' AND column_name=";
 
     /** A property of the session, the server or the affected tables. */
     enum Fact {
@@ -39,8 +38,8 @@ record SessionFacts(Set<String> tokens) {
         RENAMES_TEMPORARY,
         /** One of the altered tables is partitioned. */
         PARTITIONED,
-        /** A stored generated column would depend on the session's time zone. */
-        STORES_LOCAL_TIME,
+        /** The session has the global time zone. */
+        GLOBAL_ZONE,
         /** For one of the altered tables, adding any column requires a table copy. */
         COPIES
     }
@@ -55,6 +54,7 @@ record SessionFacts(Set<String> tokens) {
         facts.add(tokenIf("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
         facts.add(tokenIf("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
         facts.add(tokenIf("@@sql_mode REGEXP " + OPTION_HIDING_MODES, Fact.HIDES_OPTIONS));
+        facts.add(tokenIf(DdlSetting.HAS_GLOBAL_ZONE, Fact.GLOBAL_ZONE));
         facts.add("CONCAT('+',REPLACE(@@GLOBAL.old_mode,',','+'))");
         facts.add("CONCAT('='," + DefaultEngine.EXPRESSION + ")");
         facts.add(tokenIf("0 /*M!110200 +1 */", Fact.SINCE_11_2));
@@ -63,13 +63,6 @@ record SessionFacts(Set<String> tokens) {
             facts.add(tokenIf(requiresVersion112(setting) ? "0 /*M!110200 OR " + differs + " */" : differs, setting));
         }
         for (DdlStatement ddl : DdlParser.parse(sql, backslashEscapes)) {
-            String text = sql.substring(ddl.head(), ddl.end());
-            UnaryOperator<String> wasTimestamp = column -> ddl.alter()
-                    .map(alter -> TableExpressions.of(alter.database(), alter.name(), backslashEscapes))
-                    .map(table -> table.has("columns", TIMESTAMP_NAMED + SqlBlock.literal(column, backslashEscapes)))
-                    .orElse("FALSE");
-            DdlParser.localTimeConditions(text, backslashEscapes, CopyChecks.RECOMPUTE, wasTimestamp)
-                    .forEach(condition -> facts.add(tokenIf(condition, Fact.STORES_LOCAL_TIME)));
             if (ddl.placement() == DdlParser.Placement.FIRST && !ddl.renames().isEmpty()) {
                 facts.add(tokenIf(
                         TableExpressions.anyTemporary(ddl.renames(), backslashEscapes), Fact.RENAMES_TEMPORARY));
