@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
+import java.util.regex.Pattern;
 import io.shareddb.engine.mysql.sql.SqlTokens.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,6 +13,7 @@ import java.util.Set;
  *
  * <p>{@link RuleBasedStatementPolicy} refuses statements on that state. If such a statement has the form that
  * {@code mariadb-dump} or {@code mysqldump} writes, this class replaces it with a statement that only raises a warning.
+ * It does the same with the tuning that load scripts put around a dump.
  */
 final class DumpStatements {
     private static final String SYSTEM_DATABASE = "MYSQL";
@@ -30,6 +32,11 @@ final class DumpStatements {
             "SET @@SESSION.SQL_LOG_BIN= 0",
             "SET @@SESSION.SQL_LOG_BIN = @MYSQLDUMP_TEMP_LOG_BIN",
             "SET @@GLOBAL.GTID_PURGED=");
+
+    /** Matches assignments that only ask for speed, safety or a writable server, which the cluster provides itself. */
+    private static final Pattern NEEDLESS_SETTING = Pattern.compile("(?i)\\s*SET\\s+(@@)?((GLOBAL|SESSION)[\\s.]+)?"
+            + "((sync_binlog|innodb_flush_log_at_trx_commit|binlog_cache_size|max_binlog_size)\\s*=\\s*\\w+"
+            + "|(super_)?read_only\\s*=\\s*'?(0|OFF|FALSE)'?|binlog_format\\s*=\\s*'?MIXED'?)\\s*");
 
     private final Set<String> managedTables;
 
@@ -106,7 +113,7 @@ final class DumpStatements {
                                 || targetsOperatorAccount(text, verb, tokens);
                     case "INSERT", "REPLACE" -> targetsManagedTable(tokens, database);
                     case "GRANT" -> targetsOperatorAccount(text, verb, tokens);
-                    case "SET" -> isDumpSetting(text) || targetsOperatorAccount(text, verb, tokens);
+                    case "SET" -> isDumpSetting(text) || NEEDLESS_SETTING.matcher(text).matches() || targetsOperatorAccount(text, verb, tokens);
                     // The two spaces identify the output of mariadb-dump.
                     case "INSTALL" -> text.contains("`  SONAME '");
                     default -> false;

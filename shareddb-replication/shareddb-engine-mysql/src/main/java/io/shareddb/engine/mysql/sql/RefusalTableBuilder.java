@@ -58,7 +58,9 @@ public final class RefusalTableBuilder {
     private void addCommonVariables() {
         variableExcept("SQL_LOG_BIN", "1 ON TRUE DEFAULT", BINLOG_REASON);
         variableExcept("BINLOG_FORMAT", "ROW DEFAULT", "only row-based logging gives the same result on every node");
-        variableExcept("EVENT_SCHEDULER", "1 ON", "the cluster runs scheduled events on the leader only");
+        variableExcept("BINLOG_ROW_IMAGE", "FULL", REPLICATION_REASON);
+        variableExcept("BINLOG_ROW_METADATA", "FULL", REPLICATION_REASON);
+        variableExcept("EVENT_SCHEDULER", "1 ON TRUE", "the cluster runs scheduled events on the leader only");
         variableExcept(
                 "REQUIRE_SECURE_TRANSPORT",
                 "0 OFF FALSE DEFAULT",
