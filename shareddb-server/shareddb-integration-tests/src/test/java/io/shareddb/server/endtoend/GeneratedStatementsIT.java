@@ -88,7 +88,7 @@ class GeneratedStatementsIT {
         List<String> statements = List.of(
                 "SET @saved = @@default_storage_engine, default_storage_engine = MyISAM",
                 "CREATE TABLE a (id INT PRIMARY KEY)",
-                "CREATE TABLE b SELECT 1 id",
+                "CREATE TABLE b (id INT) /*M! SELECT 1 id */", // With GTIDs, MySQL fills only InnoDB tables.
                 "SET default_storage_engine = MEMORY",
                 "CREATE TABLE c (id INT)",
                 "SET default_storage_engine = @saved",
@@ -96,7 +96,8 @@ class GeneratedStatementsIT {
         assertThat(runAndCompare(statements, "default engines")).isEmpty();
         String engines = "SELECT engine FROM information_schema.tables WHERE table_schema = 'gen' ORDER BY table_name";
         for (TestNode node : cluster.nodes()) {
-            try (Connection engine = node.connectEngine(); Statement statement = engine.createStatement()) {
+            try (Connection engine = node.connectEngine();
+                    Statement statement = engine.createStatement()) {
                 assertThat(Engines.column(statement, engines)).containsExactly("MyISAM", "MyISAM", "InnoDB", "InnoDB");
             }
         }
@@ -105,12 +106,17 @@ class GeneratedStatementsIT {
     @Test
     @Tag(Tags.MARIADB)
     void storedLocalTimeIsEqualOnAllEngines() throws Exception {
-        List<String> statements = Objects.requireNonNull(readSections("time-zones.txt").get("stored columns"));
-        try (Connection client = cluster.leader().connectEngine(); Statement statement = client.createStatement()) {
-            boolean recomputes = Engines.column(statement, "SELECT 0 /*M!110200 + 1 */").contains("1");
+        List<String> statements =
+                Objects.requireNonNull(readSections("time-zones.txt").get("stored columns"));
+        try (Connection client = cluster.leader().connectEngine();
+                Statement statement = client.createStatement()) {
+            boolean recomputes =
+                    Engines.column(statement, "SELECT 0 /*M!110200 + 1 */").contains("1");
             assertThat(runAndCompare(statements, "time zones"))
                     .map(error -> error.split(": Shared DB refuses", -1)[0])
-                    .isEqualTo(statements.stream().filter(sql -> recomputes && sql.endsWith("-- refused")).toList());
+                    .isEqualTo(statements.stream()
+                            .filter(sql -> recomputes && sql.endsWith("-- refused"))
+                            .toList());
         }
     }
 

@@ -27,7 +27,12 @@ class FencedVariablesIT {
                 "SET sql_log_bin=1",
                 "SET sql_log_bin=ON, binlog_format=ROW",
                 "SET SESSION binlog_format='row'",
-                "SET @@session.sql_log_bin=DEFAULT", "SET binlog_row_image=FULL", "SET GLOBAL binlog_row_metadata='full'", "SET binlog_format='MIXED'", "SET GLOBAL read_only = OFF", "SET @@global.innodb_flush_log_at_trx_commit=2"));
+                "SET @@session.sql_log_bin=DEFAULT",
+                "SET binlog_row_image=FULL",
+                "SET GLOBAL binlog_row_metadata='full'",
+                "SET binlog_format='MIXED'",
+                "SET GLOBAL read_only = OFF",
+                "SET @@global.innodb_flush_log_at_trx_commit=2"));
         if (EngineUnderTest.isMySql()) {
             allowed.remove(3); // MySQL has no default for sql_log_bin.
             allowed.addAll(List.of("SET gtid_next=AUTOMATIC", "SET @@session.session_track_gtids=OWN_GTID"));

@@ -106,7 +106,8 @@ class LostStateIT {
             run(connection, "SELECT id FROM orders FOR UPDATE", "SELECT id FROM orders WHERE id = 0");
             leader.cluster.usePrograms(programsReadableWhen(applied));
             follower.cluster.usePrograms(new StoredPrograms(Optional::empty, (session, seq) -> true));
-            assertThatThrownBy(() -> run(connection, "CALL total()")).hasMessageContaining("cannot check the tables and programs");
+            assertThatThrownBy(() -> run(connection, "CALL total()"))
+                    .hasMessageContaining("cannot check the tables and programs");
 
             applied.set(true);
             assertThatThrownBy(() -> run(connection, "CALL total()")).hasMessageContaining("refuses FOUND_ROWS");

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.hazard;
 
-import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
@@ -13,6 +12,7 @@ import io.shareddb.engine.mysql.flavor.InternalSessions;
 import io.shareddb.engine.mysql.hazard.Footprint.Call;
 import io.shareddb.engine.mysql.hazard.Footprint.Change;
 import io.shareddb.engine.mysql.hazard.Footprint.Name;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -15,7 +15,12 @@ import java.util.Set;
  * @param setsZone whether the statement assigns {@code time_zone}
  */
 public record Footprint(
-        Set<Change> changes, Set<Call> calls, Set<Name> sources, boolean fillsNewTable, boolean setsKeyChecks, boolean setsZone) {
+        Set<Change> changes,
+        Set<Call> calls,
+        Set<Name> sources,
+        boolean fillsNewTable,
+        boolean setsKeyChecks,
+        boolean setsZone) {
     /** An upper estimate of the memory for each of the names that {@link #size} counts. */
     public static final int BYTES_PER_NAME = 256;
 

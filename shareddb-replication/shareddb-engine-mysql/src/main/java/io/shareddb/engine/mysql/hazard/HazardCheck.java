@@ -118,9 +118,11 @@ public final class HazardCheck {
     private Optional<Finding> inStoredColumns(Set<Footprint> statements) {
         Set<Footprint> all = definitions.withPrograms(statements.stream());
         Hazard hazard = all.stream().anyMatch(Footprint::setsZone) ? Hazard.SWITCHED_ZONE : Hazard.LOCAL_TIME;
-        return all.stream().flatMap(definitions::changesOf)
+        return all.stream()
+                .flatMap(definitions::changesOf)
                 .filter(change -> change.kind() != Kind.DELETE && definitions.storesLocalTime(change.table()))
-                .findFirst().map(change -> new Finding(hazard, change.table()));
+                .findFirst()
+                .map(change -> new Finding(hazard, change.table()));
     }
 
     private Optional<Finding> inPrograms(Footprint statement) {

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.relay;
 
-import io.shareddb.protocol.wire.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.changes.EventCursor;
@@ -16,6 +15,7 @@ import io.shareddb.protocol.binlog.HeartbeatEvent;
 import io.shareddb.protocol.binlog.MySqlGtidEvent;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.RotateEvent;
+import io.shareddb.protocol.wire.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

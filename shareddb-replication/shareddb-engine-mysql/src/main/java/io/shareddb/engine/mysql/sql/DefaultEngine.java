@@ -12,8 +12,8 @@ public final class DefaultEngine {
     public static final String EXPRESSION = "IF(@@default_storage_engine='InnoDB'"
             + " AND @@GLOBAL.default_storage_engine='InnoDB',NULL,@@default_storage_engine)";
 
-    private static final Pattern ASSIGNMENT = Pattern.compile(
-            "(?i)(?:SESSION |LOCAL |@@(?:SESSION\\.|LOCAL\\.)?)?`?(?:default_)?storage_engine`? ?:?= ?"
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile("(?i)(?:SESSION |LOCAL |@@(?:SESSION\\.|LOCAL\\.)?)?`?(?:default_)?storage_engine`? ?:?= ?"
                     + "(?:['\"`]?(?!DEFAULT)(\\w+)['\"`]?(?= FOR |$))?");
     private static final Set<String> QUERY_STARTS = Set.of("SELECT", "WITH", "VALUES", "TABLE");
 
@@ -34,7 +34,9 @@ public final class DefaultEngine {
             for (; tokens.get(index).begin() < ddl.begin(); index++) {
                 if (tokens.is(index, "END")) { // An assignment in a body may never run.
                     sessionEngine = sessionEngine.equals(initial) ? initial : "";
-                } else if (tokens.is(index, "SET") && (index == 0 || tokens.isEnd(index - 1)) && !tokens.is(index + 1, "STATEMENT")) {
+                } else if (tokens.is(index, "SET")
+                        && (index == 0 || tokens.isEnd(index - 1))
+                        && !tokens.is(index + 1, "STATEMENT")) {
                     sessionEngine = afterAssignments(tokens, index, sessionEngine);
                 }
             }
@@ -69,7 +71,8 @@ public final class DefaultEngine {
         int type = tokens.is(create + 1, "OR") ? create + 3 : create + 1;
         int name = tokens.is(type + 1, "IF") ? type + 4 : type + 1;
         int next = tokens.isSymbol(name + 1, '.') ? name + 3 : name + 1;
-        boolean hasColumns = tokens.isSymbol(next, '(') && !tokens.isSymbol(next + 1, '(')
+        boolean hasColumns = tokens.isSymbol(next, '(')
+                && !tokens.isSymbol(next + 1, '(')
                 && QUERY_STARTS.stream().noneMatch(word -> tokens.is(next + 1, word));
         int options = hasColumns ? tokens.closingParenthesis(next) + 1 : next;
         for (int i = options; !tokens.isEnd(i) && !tokens.is(i, "SELECT"); i++) {

@@ -1,11 +1,11 @@
 package io.shareddb.engine.mysql.sql;
 
-import java.util.regex.Pattern;
 import io.shareddb.engine.mysql.sql.SqlTokens.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Allows a full server dump to be loaded even though it contains state that the cluster manages, such as the
@@ -113,7 +113,10 @@ final class DumpStatements {
                                 || targetsOperatorAccount(text, verb, tokens);
                     case "INSERT", "REPLACE" -> targetsManagedTable(tokens, database);
                     case "GRANT" -> targetsOperatorAccount(text, verb, tokens);
-                    case "SET" -> isDumpSetting(text) || NEEDLESS_SETTING.matcher(text).matches() || targetsOperatorAccount(text, verb, tokens);
+                    case "SET" ->
+                        isDumpSetting(text)
+                                || NEEDLESS_SETTING.matcher(text).matches()
+                                || targetsOperatorAccount(text, verb, tokens);
                     // The two spaces identify the output of mariadb-dump.
                     case "INSTALL" -> text.contains("`  SONAME '");
                     default -> false;

@@ -2,7 +2,6 @@ package io.shareddb.engine.mysql.sql;
 
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -36,8 +35,7 @@ public final class MemoryTables {
             while (tokens.get(head).begin() < ddl.head()) {
                 head++;
             }
-            Set<Integer> values =
-                    TABLE_DDL.matcher(ddl.code()).lookingAt() ? findOptionValues(tokens, head) : Set.of();
+            Set<Integer> values = TABLE_DDL.matcher(ddl.code()).lookingAt() ? findOptionValues(tokens, head) : Set.of();
             if (values.stream()
                     .anyMatch(index ->
                             MEMORY_ENGINE_NAMES.contains(tokens.get(index).upper()))) {

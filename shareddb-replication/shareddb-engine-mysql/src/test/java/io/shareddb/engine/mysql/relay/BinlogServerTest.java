@@ -213,16 +213,30 @@ class BinlogServerTest {
         assertThat(List.of(replica.next(), replica.next(), replica.next())).containsExactly("rotate", "format", "list");
 
         List<Integer> types = new ArrayList<>();
-        while (types.size() < 3 * single + 12) {
+        while (types.size() < 3 * single + 14) {
             types.add(Integer.valueOf(replica.next().split(" ", -1)[1]));
         }
 
         int gtid = EventType.MARIADB_GTID;
         int rows = EventType.WRITE_ROWS_V1;
         int commit = EventType.XID;
+        int zone = EventType.QUERY;
         assertThat(types.subList(3 * single, types.size()))
                 .containsExactly(
-                        gtid, rows, rows, commit, gtid, rows, EventType.QUERY, commit, gtid, rows, rows, commit);
+                        gtid,
+                        zone,
+                        rows,
+                        rows,
+                        commit,
+                        gtid,
+                        rows,
+                        EventType.QUERY,
+                        commit,
+                        gtid,
+                        zone,
+                        rows,
+                        rows,
+                        commit);
         assertThat(relay.lastSentSeq()).isEqualTo(single + 5);
     }
 

@@ -28,7 +28,10 @@ class MemoryTablesTest {
                 "CREATE TABLE t (a INT) ROW_FORMAT FIXED, ENGINE=MEMORY"
             })
     void rowFormatAndKeysSuitInnoDb(String sql) {
-        assertThat(rewritten(sql)).isEqualTo(sql.replace("MEMORY", "`InnoDB`").replace("FIXED", "DYNAMIC").replace("HASH", "BTREE"));
+        assertThat(rewritten(sql))
+                .isEqualTo(sql.replace("MEMORY", "`InnoDB`")
+                        .replace("FIXED", "DYNAMIC")
+                        .replace("HASH", "BTREE"));
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
@@ -9,6 +8,7 @@ import io.shareddb.engine.mysql.hazard.FootprintParser;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Finding;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Result;
 import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.log.io.FailureText;
@@ -177,16 +177,17 @@ record HazardStep(
 
     private void requireGlobalZone(Refusal refusal) {
         backend.diagnostics().clear();
-        InternalQuery.run(backend, "SELECT " + DdlSetting.HAS_GLOBAL_ZONE + " LIMIT 1").thenAccept(result -> {
-            if (result.isLost()) {
-                step.stepCompleted();
-            } else if (result.value().orElse("").contains("1")) {
-                request.markHazardsChecked();
-                step.stepCompleted();
-            } else {
-                step.stepFailed(result.error().orElseGet(() -> ProxyErrors.refused(refusal)));
-            }
-        });
+        InternalQuery.run(backend, "SELECT " + DdlSetting.HAS_GLOBAL_ZONE + " LIMIT 1")
+                .thenAccept(result -> {
+                    if (result.isLost()) {
+                        step.stepCompleted();
+                    } else if (result.value().orElse("").contains("1")) {
+                        request.markHazardsChecked();
+                        step.stepCompleted();
+                    } else {
+                        step.stepFailed(result.error().orElseGet(() -> ProxyErrors.refused(refusal)));
+                    }
+                });
     }
 
     /** The engine has not checked the account's privileges yet, so the error reveals no name in another database. */

@@ -1,12 +1,12 @@
 package io.shareddb.proxy.mysql.programs;
 
-import java.util.Optional;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Result;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -78,11 +78,13 @@ public final class HazardCache {
 
     /** Returns whether the statements are known to have no hazard. */
     public boolean isSafe(Set<Footprint> statements) {
-return cached(statements).filter(Result.SAFE::equals).isPresent();
-}
+        return cached(statements).filter(Result.SAFE::equals).isPresent();
+    }
 
-private Optional<Result> cached(Set<Footprint> statements) {
-return Optional.ofNullable(entries.getIfPresent(statements)).filter(entry -> entry.version() == version.get() && (!entry.provisional() || isSettling())).map(Entry::result);
+    private Optional<Result> cached(Set<Footprint> statements) {
+        return Optional.ofNullable(entries.getIfPresent(statements))
+                .filter(entry -> entry.version() == version.get() && (!entry.provisional() || isSettling()))
+                .map(Entry::result);
     }
 
     /** Checks the statements. The result completes on another thread, fails with the check, and can be cancelled. */
@@ -97,7 +99,7 @@ return Optional.ofNullable(entries.getIfPresent(statements)).filter(entry -> ent
 
     private Result load(Set<Footprint> statements) {
         long checkedVersion = version.get();
-boolean provisional = isSettling();
+        boolean provisional = isSettling();
         Result result = check.apply(statements);
         if (result.equals(Result.SAFE) || (result.complete() && result.needsGlobalZone())) {
             entries.put(statements, new Entry(checkedVersion, provisional, result));

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.sql.AlterTable;
@@ -8,6 +7,7 @@ import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DdlParser.Placement;
 import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.sql.DefaultExpression;
 import io.shareddb.engine.mysql.sql.EarlierStatements;
 import io.shareddb.engine.mysql.sql.MemoryTables;
@@ -77,7 +77,10 @@ final class MySqlDdlDialect implements DdlDialect {
         List<Hazard> hazards = hazardsOutsideRoutines(sql, backslashEscapes);
         return IntStream.range(0, hazards.size())
                 .mapToObj(i -> "IF(" + hazards.get(i).condition() + "," + i + ",NULL),")
-                .collect(Collectors.joining("", "SELECT CAST(CONVERT(COALESCE(", DefaultEngine.EXPRESSION + ") USING ascii) AS BINARY) LIMIT 1"));
+                .collect(Collectors.joining(
+                        "",
+                        "SELECT CAST(CONVERT(COALESCE(",
+                        DefaultEngine.EXPRESSION + ") USING ascii) AS BINARY) LIMIT 1"));
     }
 
     @Override
@@ -91,7 +94,8 @@ final class MySqlDdlDialect implements DdlDialect {
             return new RewriteResult(sql, List.of(), Optional.of(LIKE_TEMPORARY_REFUSAL));
         }
         String text = DefaultEngine.makeExplicit(sql, backslashEscapes, probeResult);
-        return RewriteResult.of(withChecksInRoutines(MemoryTables.withInnoDb(text, backslashEscapes), backslashEscapes));
+        return RewriteResult.of(
+                withChecksInRoutines(MemoryTables.withInnoDb(text, backslashEscapes), backslashEscapes));
     }
 
     private static String withChecksInRoutines(String sql, boolean backslashEscapes) {

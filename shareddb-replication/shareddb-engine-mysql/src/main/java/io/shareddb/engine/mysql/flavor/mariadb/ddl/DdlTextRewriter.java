@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
-import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
@@ -10,6 +9,7 @@ import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DdlParser.Placement;
 import io.shareddb.engine.mysql.sql.DdlParser.Rename;
 import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.sql.DynamicSql;
 import io.shareddb.engine.mysql.sql.Grants;
 import io.shareddb.engine.mysql.sql.HiddenSql;
@@ -118,7 +118,8 @@ final class DdlTextRewriter {
             refusal = Optional.of(AMBIGUITY_REFUSAL);
         }
         String engine = outer == Placement.NESTED ? "" : session.defaultEngine();
-        String rewritten = rewriteStatements(DefaultEngine.makeExplicit(normalized, backslashEscapes, engine), prepared, outer);
+        String rewritten =
+                rewriteStatements(DefaultEngine.makeExplicit(normalized, backslashEscapes, engine), prepared, outer);
         return rewritten.equals(normalized) ? sql : rewritten;
     }
 
@@ -183,7 +184,10 @@ final class DdlTextRewriter {
         if (NODE_LOCAL_VERSIONING.matcher(ddl.code()).find()) {
             refusal = Optional.of(VERSIONING_REFUSAL);
         }
-if (session.has(Fact.SINCE_11_2) && !session.has(Fact.GLOBAL_ZONE) && ddl.isCreateTableAsSelect() && STORED_COLUMN.matcher(ddl.code()).find()) {
+        if (session.has(Fact.SINCE_11_2)
+                && !session.has(Fact.GLOBAL_ZONE)
+                && ddl.isCreateTableAsSelect()
+                && STORED_COLUMN.matcher(ddl.code()).find()) {
             refusal = Optional.of(LOCAL_TIME_REFUSAL);
         }
         if (ddl.likeTemporary()) {

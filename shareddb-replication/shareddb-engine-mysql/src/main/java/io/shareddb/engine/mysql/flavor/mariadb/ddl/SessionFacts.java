@@ -1,15 +1,13 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
-import io.shareddb.engine.mysql.sql.DefaultEngine;
-import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.sql.DefaultExpression.Source;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,7 +21,6 @@ record SessionFacts(Set<String> tokens) {
     /** A regular expression for the modes of {@link Fact#HIDES_OPTIONS}. */
     static final String OPTION_HIDING_MODES =
             "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
-
 
     /** A property of the session, the server or the affected tables. */
     enum Fact {
@@ -102,7 +99,10 @@ record SessionFacts(Set<String> tokens) {
 
     /** Returns the value of {@link DefaultEngine#EXPRESSION}, whose token starts with an equals sign. */
     String defaultEngine() {
-        return tokens.stream().filter(token -> token.startsWith("=")).collect(Collectors.joining()).replace("=", "");
+        return tokens.stream()
+                .filter(token -> token.startsWith("="))
+                .collect(Collectors.joining())
+                .replace("=", "");
     }
 
     boolean has(Fact fact) {
