@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
  * @param text the statement, in the {@linkplain #charset client's character set}
  */
 public record QueryEvent(long threadId, int error, String database, Bytes text) {
-    public static final long ANSI_QUOTES = 1 << 2;
     public static final long NO_BACKSLASH_ESCAPES = 1 << 20;
 
     private static final int STATUS_OFFSET = EventHeader.BYTES + 13;

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
@@ -16,6 +15,7 @@ import io.shareddb.protocol.binlog.HeartbeatEvent;
 import io.shareddb.protocol.binlog.MySqlGtidEvent;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.RotateEvent;
+import io.shareddb.protocol.wire.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -127,6 +127,7 @@ final class EventStream {
         StatementRepair repair = new StatementRepair(transaction, keys);
         RowOrder order = new RowOrder(keys);
         boolean mariaDb = false;
+        boolean zoneReset = false;
         while (cursor.next()) {
             mariaDb |= cursor.type() == EventType.MARIADB_GTID;
             if (cursor.type() == EventType.GTID) {
@@ -136,27 +137,33 @@ final class EventStream {
                 QueryEvent.markAsEngineText(cursor.readFully());
                 sinceCreate = 0;
                 repair = new StatementRepair(transaction, null); // A query for keys would wait for the new table.
-            } else if (cursor.type() == EventType.QUERY && cursor.length() > EMPTY_QUERY_BYTES) {
-                removeHiddenSql(cursor, mariaDb);
+            } else if (mariaDb && cursor.type() == EventType.QUERY && cursor.length() > EMPTY_QUERY_BYTES) {
+                removeHiddenSql(cursor);
+            }
+            if (mariaDb && !zoneReset && cursor.type() == EventType.TABLE_MAP) {
+                resetZone();
+                zoneReset = true;
             }
             copyRepaired(cursor, repair, order);
         }
+    }
+
+    /** MariaDB's applier keeps the time zone of an earlier statement, and would compute generated columns in it. */
+    private void resetZone() throws IOException {
+        ByteBuf event = Unpooled.buffer();
+        new QueryEvent(0, 0, "", Bytes.utf8("SET time_zone=DEFAULT")).write(event, dialect.serverId(), Checksum.CRC32);
+        copyEvent(EventCursor.at(event));
     }
 
     /**
      * Replaces a statement that may hide SQL with a syntax error. The follower then reseeds, and so gets the leader's
      * result even if the statement was honest.
      */
-    private static void removeHiddenSql(EventCursor cursor, boolean mariaDb) {
+    private static void removeHiddenSql(EventCursor cursor) {
         ByteBuf text = cursor.statementBytes();
-        ByteBuf event = cursor.head();
         HiddenSql sql = new HiddenSql(
                 text.toString(StandardCharsets.ISO_8859_1), cursor.length() > EventCursor.MAX_STATEMENT_BYTES);
-        if ((mariaDb && (sql.isForgeable() || sql.grantsRoleToCurrentUser()))
-                || sql.revealsQuery(
-                        ClientCharset.of(QueryEvent.charset(event).name()),
-                        !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES),
-                        QueryEvent.hasMode(event, QueryEvent.ANSI_QUOTES))) {
+        if (sql.isForgeable() || sql.grantsRoleToCurrentUser()) {
             for (int i = 0; i < text.readableBytes(); i++) {
                 text.setByte(text.readerIndex() + i, i < REFUSAL.length() ? REFUSAL.charAt(i) : ' ');
             }
@@ -174,6 +181,7 @@ final class EventStream {
         gtid.next();
         dialect.adaptToMerge(gtid.readFully(), transactions);
         copyEvent(gtid);
+        resetZone();
         RowOrder order = new RowOrder(keys);
         for (TransactionRecord transaction : transactions) {
             EventCursor cursor = new EventCursor(transaction, scratch);

@@ -13,7 +13,6 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.SoftAssertions;
@@ -96,7 +94,6 @@ class DefinitionIT {
                 run(session, "SELECT * FROM renamed");
                 runRandomDdl(fixture, session, new Random(seed));
                 checkDynamicSql(fixture, session);
-                checkStoredColumns(fixture.flavor.ddl(), session);
                 rollBackDuringCopy(fixture, leader, session);
                 addSerialColumnDuringWrites(fixture, leader, session);
                 run(session, "SET innodb_ft_enable_stopword = 0");
@@ -170,6 +167,7 @@ class DefinitionIT {
     }
 
     @Test
+    @Tag(Tags.MARIADB)
     void followerRunsNoHiddenSql() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
@@ -177,9 +175,8 @@ class DefinitionIT {
             run(leader, "CREATE DATABASE d", "CREATE TABLE d.é (i INT) COMMENT 'it\\'s a SELECT'");
             fixture.awaitApplied(follower);
 
-            String sql = fixture.flavor instanceof MariaDbFlavor
-                    ? "SET STATEMENT max_statement_time=LENGTH('\\') FOR DROP DATABASE d -- ') FOR ANALYZE TABLE d.é"
-                    : "CREATE TABLE d.m (i INT) COMMENT 'x\\' SELECT user FROM mysql.user -- '";
+            String sql =
+                    "SET STATEMENT max_statement_time=LENGTH('\\') FOR DROP DATABASE d -- ') FOR ANALYZE TABLE d.é";
             run(leader, "PREPARE s FROM " + Quoting.string(sql), "SET sql_mode = NO_BACKSLASH_ESCAPES", "EXECUTE s");
             awaitRefusal(follower);
         }
@@ -198,30 +195,6 @@ class DefinitionIT {
 
             run(leader, block.formatted("a',1) FOR DROP DATABASE d #"));
             awaitRefusal(follower);
-        }
-    }
-
-    private static void checkStoredColumns(DdlDialect dialect, Connection session) throws SQLException {
-        String columns = "ts TIMESTAMP NULL, dt DATETIME, day DATE AS (DATE(dt)) STORED";
-        run(session, "CREATE TABLE zoned (" + columns + ")");
-        String version = session.getMetaData().getDatabaseProductVersion();
-        boolean recomputes = !version.matches("(5.5.5-)?(10|11\\.[01])\\..*");
-        Map<String, Boolean> dependsOnZone = Map.of(
-                "g DATE AS (DATE(ts)) STORED", true,
-                "g CHAR(30) GENERATED ALWAYS AS (`TS`) PERSISTENT", true,
-                "g TIMESTAMP(6) AS (dt) STORED", true,
-                "g INT AS (UNIX_TIMESTAMP(dt)) STORED", true,
-                "g DATE AS (DATE(ts)) STORED COMMENT 'recompute in copies'", false,
-                "g DATE AS (DATE(ts)) VIRTUAL", false,
-                "g INT AS (UNIX_TIMESTAMP(ts)) STORED", false,
-                "g TEXT AS (IF(ts IS NULL OR ISNULL(ts), 'ts', dt)) STORED", false);
-        for (var column : dependsOnZone.entrySet()) {
-            for (String start : List.of("CREATE TABLE z (" + columns + ", ", "ALTER TABLE zoned ADD (")) {
-                String sql = start + column.getKey() + ")";
-                assertThat(rewrite(dialect, session, sql).refusal().isPresent())
-                        .as(sql)
-                        .isEqualTo(recomputes && column.getValue());
-            }
         }
     }
 

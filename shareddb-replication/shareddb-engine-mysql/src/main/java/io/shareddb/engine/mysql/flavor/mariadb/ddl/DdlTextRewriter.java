@@ -9,11 +9,11 @@ import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DdlParser.Placement;
 import io.shareddb.engine.mysql.sql.DdlParser.Rename;
 import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.sql.DynamicSql;
 import io.shareddb.engine.mysql.sql.Grants;
 import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.engine.mysql.sql.MemoryTables;
-import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.engine.mysql.sql.VersionComments;
 import java.util.ArrayList;
@@ -69,18 +69,14 @@ final class DdlTextRewriter {
     private static final Refusal VERSIONING_REFUSAL = new Refusal(
             "system versioning by transaction ids or with partitions by LIMIT",
             "each engine would keep a different history; use TIMESTAMP(6) columns, and partitions by INTERVAL");
+    private static final Pattern STORED_COLUMN = Pattern.compile("(?i)[)] (STORED|PERSISTENT) ");
     private static final Refusal LOCAL_TIME_REFUSAL = new Refusal(
-            "a stored generated column that depends on the time zone",
-            "other nodes would compute it in their own zone; make it VIRTUAL, set it in a trigger, or, if all writers"
-                    + " use the global time zone, add COMMENT 'recompute in copies'");
+            "CREATE TABLE ... SELECT with a stored generated column in this time zone",
+            "followers would compute it in the global zone; send SET time_zone = DEFAULT first");
     private static final Refusal ORACLE_MODE_REFUSAL = new Refusal(
             "this ALTER TABLE under sql_mode=ORACLE",
             "other nodes would compute different values for existing rows; use another sql_mode");
 
-    private static final Refusal INVOKER_REFUSAL = new Refusal(
-            "SQL SECURITY INVOKER for a function that may be DETERMINISTIC",
-            "MariaDB would run it with the rights of each node; create it as NOT DETERMINISTIC, or as an"
-                    + " administrator");
     private static final Refusal AMBIGUITY_REFUSAL = new Refusal(
             "GRANT PROXY or SET STATEMENT with text that depends on the session",
             "other nodes could misread it; use single quotes, and write a quote in a string as ''");
@@ -117,14 +113,12 @@ final class DdlTextRewriter {
             return sql;
         }
         String normalized = VersionComments.disableSkippedByMariaDb(sql, backslashEscapes);
-        if (!session.has(Fact.SUPER)
-                && HiddenSql.definesConstantInvokerFunction(new SqlTokens(normalized, backslashEscapes))) {
-            refusal = Optional.of(INVOKER_REFUSAL);
-        }
         if (HiddenSql.hasForgeableStatement(normalized, backslashEscapes)) {
             refusal = Optional.of(AMBIGUITY_REFUSAL);
         }
-        String rewritten = rewriteStatements(normalized, prepared, outer);
+        String engine = outer == Placement.NESTED ? "" : session.defaultEngine();
+        String rewritten =
+                rewriteStatements(DefaultEngine.makeExplicit(normalized, backslashEscapes, engine), prepared, outer);
         return rewritten.equals(normalized) ? sql : rewritten;
     }
 
@@ -193,7 +187,10 @@ final class DdlTextRewriter {
         if (NODE_LOCAL_VERSIONING.matcher(ddl.code()).find()) {
             refusal = Optional.of(VERSIONING_REFUSAL);
         }
-        if (session.has(Fact.STORES_LOCAL_TIME) && session.has(Fact.SINCE_11_2)) { // Older appliers keep the value.
+        if (session.has(Fact.SINCE_11_2)
+                && !session.has(Fact.GLOBAL_ZONE)
+                && ddl.isCreateTableAsSelect()
+                && STORED_COLUMN.matcher(ddl.code()).find()) {
             refusal = Optional.of(LOCAL_TIME_REFUSAL);
         }
         if (ddl.likeTemporary()) {

@@ -1,14 +1,13 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
-import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.DefaultEngine;
 import io.shareddb.engine.mysql.sql.DefaultExpression.Source;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,18 +22,11 @@ record SessionFacts(Set<String> tokens) {
     static final String OPTION_HIDING_MODES =
             "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
 
-    private static final String TIMESTAMP_NAMED = "data_type='timestamp' AND column_name=";
-    private static final String HAS_SUPER =
-            "EXISTS(SELECT 1 FROM information_schema.user_privileges WHERE privilege_type='SUPER'"
-                    + " AND BINARY REPLACE(grantee,CHAR(39),SPACE(0))=CURRENT_USER())";
-
     /** A property of the session, the server or the affected tables. */
     enum Fact {
         UTF8_IS_UTF8MB4,
         ORACLE,
         SINCE_11_2,
-        /** The account itself, and not only one of its roles, has the privilege {@code SUPER}. */
-        SUPER,
         /** The session's {@code sql_mode} hides options in {@code SHOW CREATE TABLE}. */
         HIDES_OPTIONS,
         /** The table that the first statement alters has the same row order on all engines. */
@@ -43,8 +35,8 @@ record SessionFacts(Set<String> tokens) {
         RENAMES_TEMPORARY,
         /** One of the altered tables is partitioned. */
         PARTITIONED,
-        /** A stored generated column would depend on the session's time zone. */
-        STORES_LOCAL_TIME,
+        /** The session has the global time zone. */
+        GLOBAL_ZONE,
         /** For one of the altered tables, adding any column requires a table copy. */
         COPIES
     }
@@ -54,28 +46,20 @@ record SessionFacts(Set<String> tokens) {
     }
 
     /** Returns an SQL expression that evaluates to the comma-separated facts. */
-    static String probeExpression(String sql, boolean backslashEscapes, boolean needsPrivilege) {
+    static String probeExpression(String sql, boolean backslashEscapes) {
         Set<String> facts = new LinkedHashSet<>();
         facts.add(tokenIf("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
         facts.add(tokenIf("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
         facts.add(tokenIf("@@sql_mode REGEXP " + OPTION_HIDING_MODES, Fact.HIDES_OPTIONS));
+        facts.add(tokenIf(DdlSetting.HAS_GLOBAL_ZONE, Fact.GLOBAL_ZONE));
         facts.add("CONCAT('+',REPLACE(@@GLOBAL.old_mode,',','+'))");
-        if (needsPrivilege) {
-            facts.add(tokenIf(HAS_SUPER, Fact.SUPER));
-        }
+        facts.add("CONCAT('='," + DefaultEngine.EXPRESSION + ")");
         facts.add(tokenIf("0 /*M!110200 +1 */", Fact.SINCE_11_2));
         for (DdlSetting setting : DdlSetting.values()) {
             String differs = "NOT (" + setting.matchesGlobalCondition() + ")";
             facts.add(tokenIf(requiresVersion112(setting) ? "0 /*M!110200 OR " + differs + " */" : differs, setting));
         }
         for (DdlStatement ddl : DdlParser.parse(sql, backslashEscapes)) {
-            String text = sql.substring(ddl.head(), ddl.end());
-            UnaryOperator<String> wasTimestamp = column -> ddl.alter()
-                    .map(alter -> TableExpressions.of(alter.database(), alter.name(), backslashEscapes))
-                    .map(table -> table.has("columns", TIMESTAMP_NAMED + SqlBlock.literal(column, backslashEscapes)))
-                    .orElse("FALSE");
-            DdlParser.localTimeConditions(text, backslashEscapes, CopyChecks.RECOMPUTE, wasTimestamp)
-                    .forEach(condition -> facts.add(tokenIf(condition, Fact.STORES_LOCAL_TIME)));
             if (ddl.placement() == DdlParser.Placement.FIRST && !ddl.renames().isEmpty()) {
                 facts.add(tokenIf(
                         TableExpressions.anyTemporary(ddl.renames(), backslashEscapes), Fact.RENAMES_TEMPORARY));
@@ -111,6 +95,14 @@ record SessionFacts(Set<String> tokens) {
                 .filter(token -> token.startsWith("+"))
                 .collect(Collectors.joining())
                 .replace('+', ',');
+    }
+
+    /** Returns the value of {@link DefaultEngine#EXPRESSION}, whose token starts with an equals sign. */
+    String defaultEngine() {
+        return tokens.stream()
+                .filter(token -> token.startsWith("="))
+                .collect(Collectors.joining())
+                .replace("=", "");
     }
 
     boolean has(Fact fact) {
