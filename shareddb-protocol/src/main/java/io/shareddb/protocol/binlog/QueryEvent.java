@@ -1,6 +1,7 @@
 package io.shareddb.protocol.binlog;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.wire.Bytes;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 public record QueryEvent(long threadId, int error, String database, Bytes text) {
     public static final long ANSI_QUOTES = 1 << 2;
     public static final long NO_BACKSLASH_ESCAPES = 1 << 20;
+    public static final long ALLOW_INVALID_DATES = 1 << 25;
 
     private static final int STATUS_OFFSET = EventHeader.BYTES + 13;
 
@@ -71,6 +73,19 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
             body.writeShortLE(error).writeShortLE(0).writeBytes(name).writeByte(0);
             text.write(body);
         });
+    }
+
+    /** Returns an unpooled event that makes a replica run {@code sql} under {@code sqlMode}, without a database. */
+    public static ByteBuf encode(String sql, long sqlMode, long serverId) {
+        int utf8 = Collation.UTF8MB4_GENERAL_CI;
+        ByteBuf status = Unpooled.buffer().writeByte(SQL_MODE).writeLongLE(sqlMode);
+        status.writeByte(CHARSET).writeShortLE(utf8).writeShortLE(utf8).writeShortLE(utf8);
+        ByteBuf event = Unpooled.buffer();
+        EventWriter.write(event, EventType.QUERY, serverId, 0, 0, Checksum.CRC32, body -> {
+            body.writeZero(4 + 4 + 1 + 2).writeShortLE(status.readableBytes()).writeBytes(status);
+            body.writeByte(0).writeBytes(sql.getBytes(StandardCharsets.UTF_8));
+        });
+        return event;
     }
 
     /** Returns the character set of the client that sent the statement in {@code event}. */

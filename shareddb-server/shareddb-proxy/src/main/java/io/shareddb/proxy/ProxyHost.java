@@ -30,6 +30,9 @@ public interface ProxyHost extends Topology, CommitGate {
     /** Returns the version of an engine of the oldest series in the cluster; empty while no engine is known. */
     Optional<String> oldestVersion();
 
+    /** Returns the version of each member's engine, with an empty string for an unknown one. Witnesses are omitted. */
+    List<String> engineVersions();
+
     /**
      * Returns the accounts that may match {@code user}, from the first other node that responds. Blocks.
      *

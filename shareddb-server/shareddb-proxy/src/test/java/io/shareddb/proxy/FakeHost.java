@@ -115,6 +115,11 @@ public class FakeHost implements ProxyHost {
     }
 
     @Override
+    public List<String> engineVersions() {
+        return List.of("");
+    }
+
+    @Override
     public Optional<String> oldestVersion() {
         return Optional.empty();
     }

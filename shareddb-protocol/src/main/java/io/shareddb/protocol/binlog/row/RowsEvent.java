@@ -96,6 +96,17 @@ public final class RowsEvent {
     }
 
     /**
+     * Returns an event that only ends the statement of MariaDB's {@code event}, because its table id is never mapped.
+     * Its checksum is stale. The buffer stays the caller's, starts at index 0, and may end after the header.
+     */
+    public static ByteBuf statementEnd(ByteBuf event) {
+        ByteBuf end = Unpooled.buffer().writeBytes(event, 0, EventHeader.BYTES);
+        end.writeZero(6).writeShortLE(STATEMENT_END);
+        end.writeByte(1).writeZero(3 + Checksum.CRC32.bytes()); // One column, and empty bitmaps.
+        return end.setIntLE(LENGTH_OFFSET, end.readableBytes());
+    }
+
+    /**
      * Returns a copy of the event {@code deletion} that ends before the first row with NULL in one of the named
      * columns, or null if no row remains. The copy has a stale checksum, and {@code deletion} stays the caller's.
      */

@@ -51,6 +51,16 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         key = List.copyOf(key);
     }
 
+    /** Returns a variant whose text is decoded as bytes, and whose {@code ENUM} and {@code SET} values as numbers. */
+    public TableMapEvent withRawValues() {
+        List<RowColumn> raw = columns.stream()
+                .map(column -> column.isEnumOrSet()
+                        ? new RowColumn(column.name(), column.type(), column.meta(), false, 0, List.of())
+                        : column.withRawText())
+                .toList();
+        return new TableMapEvent(tableId, database, table, raw, key);
+    }
+
     /** Returns the qualified name, {@code database.table}. */
     public String name() {
         return database + "." + table;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
@@ -85,7 +86,13 @@ class GeneratedStatementsIT {
     @Test
     @Tag(Tags.MARIADB)
     void refusalCoversPreparedAndLongStatementsThroughAFollower() throws Exception {
-        cluster.leader().execute("CREATE DATABASE gen", "CREATE TABLE gen.表 (u INT UNIQUE, n INT, KEY (n))");
+        cluster.leader()
+                .execute(
+                        "CREATE DATABASE gen",
+                        "CREATE TABLE gen.p (id INT PRIMARY KEY)",
+                        "CREATE TABLE gen.表 (u INT REFERENCES gen.p (id))",
+                        "CREATE TRIGGER gen.t AFTER DELETE ON gen.表 FOR EACH ROW"
+                                + " BEGIN SET foreign_key_checks = 0; DELETE FROM p; END");
         for (String charset : List.of("UTF-8", "SJIS")) {
             try (Connection client =
                             cluster.follower().connect("gen", "&useServerPrepStmts=true&characterEncoding=" + charset);
@@ -141,6 +148,12 @@ class GeneratedStatementsIT {
 
     /** Runs each section after the schema. Exactly the statements that end with a mark must be refused. */
     private void runCases(String resource) throws IOException, SQLException {
+        boolean unfixed;
+        try (Connection engine = cluster.leader().connectEngine();
+                Statement statement = engine.createStatement()) {
+            unfixed = EngineBug.WRONG_ROW.affects(
+                    Engines.column(statement, "SELECT VERSION()").get(0));
+        }
         Map<String, List<String>> sections = readSections(resource);
         List<String> schema = Objects.requireNonNull(sections.remove("schema"));
         for (Map.Entry<String, List<String>> section : sections.entrySet()) {
@@ -149,7 +162,8 @@ class GeneratedStatementsIT {
             assertThat(runAndCompare(statements, section.getKey()))
                     .map(error -> error.split(Pattern.quote(": " + REFUSAL), -1)[0])
                     .containsExactlyElementsOf(statements.stream()
-                            .filter(sql -> sql.endsWith("-- refused"))
+                            .filter(sql ->
+                                    sql.endsWith("-- refused") || (unfixed && sql.endsWith("-- refused unless fixed")))
                             .toList());
         }
     }

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineVersion;
@@ -242,12 +243,22 @@ public final class ProxyView implements ProxyHost {
     }
 
     @Override
-    public Optional<String> oldestVersion() {
-        Stream<String> others = member.get().stream()
+    public List<String> engineVersions() {
+        Stream<Optional<String>> others = member.get().stream()
                 .flatMap(joined -> joined.peers().stream())
-                .flatMap(peer -> Optional.ofNullable(peer.lastKnown()).map(NodeStatus::engine).stream())
-                .map(NodeStatus.EngineSummary::version);
-        return Stream.concat(localServer().map(LocalServer::version).stream(), others)
+                .filter(peer -> peer.member().kind() != NodeKind.WITNESS)
+                .map(peer -> Optional.ofNullable(peer.lastKnown())
+                        .map(NodeStatus::engine)
+                        .map(NodeStatus.EngineSummary::version));
+        return Stream.concat(Stream.of(localServer().map(LocalServer::version)), others)
+                .map(version -> version.orElse(""))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> oldestVersion() {
+        return engineVersions().stream()
+                .filter(version -> !version.isEmpty())
                 .reduce((oldest, next) ->
                         EngineVersion.parse(oldest).isNewerSeriesThan(EngineVersion.parse(next)) ? next : oldest);
     }

@@ -39,11 +39,6 @@ public final class Catalog<E extends Exception> {
     public static final String SYSTEM_DATABASES =
             "('mysql','sys','information_schema','performance_schema','flux_backlog')";
 
-    /** The condition of {@link #hasAmbiguousRows}, for a query of one table's rows in {@code statistics}. */
-    public static final String HAVING_AMBIGUOUS_ROWS = " AND index_type='BTREE' HAVING MIN(non_unique)=0"
-            + " AND COUNT(DISTINCT index_name)>1"
-            + " AND COUNT(DISTINCT index_name)=COUNT(DISTINCT IF(non_unique OR nullable='YES',index_name,NULL))";
-
     private static final String TABLE_COLUMNS = "SELECT table_schema, table_name, table_type, engine";
     private static final String STATUS_COLUMNS =
             TABLE_COLUMNS + ", table_collation, UNIX_TIMESTAMP(create_time), table_rows, data_length, index_length";
@@ -296,8 +291,22 @@ public final class Catalog<E extends Exception> {
 
     /** Returns whether a table has a unique index and another index, but none that identifies every row. */
     public boolean hasAmbiguousRows(String database, String table) throws E {
-        String sql = "SELECT 1 FROM information_schema.statistics" + WHERE_TABLE + HAVING_AMBIGUOUS_ROWS;
+        String sql = "SELECT 1 FROM information_schema.statistics" + WHERE_TABLE + " AND index_type<>'FULLTEXT'"
+                + " HAVING MAX(non_unique=0 AND index_type='BTREE') AND COUNT(DISTINCT index_name)>1"
+                + " AND COUNT(DISTINCT index_name)"
+                + "=COUNT(DISTINCT IF(non_unique OR nullable='YES' OR index_type<>'BTREE',index_name,NULL))";
         return !query(sql, database, table).isEmpty();
+    }
+
+    /** Returns whether an {@code UPDATE} or a {@code DELETE} of the table fires a trigger or writes a history row. */
+    public boolean hasSideEffects(String database, String table, String event) throws E {
+        return table(database, table).filter(TableName::isVersioned).isPresent()
+                || triggers(database, table).stream()
+                        .anyMatch(trigger -> trigger.events().contains(event));
+    }
+
+    public String version() throws E {
+        return query("SELECT VERSION()").get(0).text(0);
     }
 
     /** Returns the foreign keys that a table declares, sorted by name. */

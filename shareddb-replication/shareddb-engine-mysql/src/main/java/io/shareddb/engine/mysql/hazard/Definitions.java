@@ -195,8 +195,13 @@ final class Definitions implements AutoCloseable {
         return columns.computeIfAbsent(table, unused -> catalog.columns(table.database(), table.name()));
     }
 
-    boolean hasAmbiguousRows(Name table) {
-        return ambiguous.computeIfAbsent(table, unused -> catalog.hasAmbiguousRows(table.database(), table.name()));
+    /** Returns whether rows are ambiguous, and the relay cannot use SQL. {@code REPLACE} logs either kind of event. */
+    boolean needsFixedApplier(Name table) {
+        return ambiguous.computeIfAbsent(
+                table,
+                unused -> catalog.hasAmbiguousRows(table.database(), table.name())
+                        && (catalog.hasSideEffects(table.database(), table.name(), "UPDATE")
+                                || catalog.hasSideEffects(table.database(), table.name(), "DELETE")));
     }
 
     List<ForeignKey> keysOf(Name table) {

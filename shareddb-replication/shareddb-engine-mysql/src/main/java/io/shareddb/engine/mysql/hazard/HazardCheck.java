@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.hazard.Footprint.Change;
 import io.shareddb.engine.mysql.hazard.Footprint.Name;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
@@ -24,12 +25,10 @@ import javax.sql.DataSource;
 public final class HazardCheck {
     /** A known way in which a binlog and its applier fail to reproduce a statement. */
     public enum Hazard {
-        /**
-         * MariaDB's applier searches the index with the best statistics. If the table's first index is unique, it then
-         * accepts the first match without a comparison. See {@code Rows_log_event::find_row}.
-         */
-        AMBIGUOUS_ROWS("a MariaDB follower can pick the wrong row of %s, which has a nullable UNIQUE key, another"
-                + " index and no primary key; add a primary key, or make the unique columns NOT NULL"),
+        /** The relay cannot avoid {@link EngineBug#WRONG_ROW} in a table with triggers or system versioning. */
+        AMBIGUOUS_ROWS("a MariaDB follower can pick the wrong row of %s (" + EngineBug.WRONG_ROW.describe()
+                + "); run a fixed release on all nodes, or remove the table's triggers and system versioning, add a"
+                + " primary key, and add them again"),
         /** MariaDB commits the function's changes when it drops the unfinished table, but discards their events. */
         FUNCTION_FILLS_NEW_TABLE("if CREATE TABLE ... SELECT fails, MariaDB keeps a function's changes of %s without"
                 + " logging them; use CREATE TABLE and INSERT ... SELECT"),
@@ -66,8 +65,10 @@ public final class HazardCheck {
     }
 
     private final Definitions definitions;
+    private final Set<EngineBug> bugs;
 
-    private HazardCheck(Definitions definitions) {
+    private HazardCheck(Definitions definitions, Set<EngineBug> bugs) {
+        this.bugs = bugs;
         this.definitions = definitions;
     }
 
@@ -75,12 +76,13 @@ public final class HazardCheck {
      * Checks the statements. Blocks.
      *
      * @param engine connections that can read all definitions
+     * @param bugs the bugs that the engine of any member may have
      * @throws RuntimeException if the definitions cannot be read, or exceed 50,000 names or 10 seconds
      */
-    public static Result run(DataSource engine, Set<Footprint> statements) {
+    public static Result run(DataSource engine, Set<EngineBug> bugs, Set<Footprint> statements) {
         try (AdminSession session = AdminSession.open(engine, Definitions.TIMEOUT);
                 Definitions definitions = new Definitions(session)) {
-            HazardCheck check = new HazardCheck(definitions);
+            HazardCheck check = new HazardCheck(definitions, bugs);
             Optional<Finding> finding = definitions.withPrograms(statements.stream()).stream()
                     .flatMap(statement -> check.inChanges(statement).or(() -> check.inPrograms(statement)).stream())
                     .findFirst();
@@ -94,7 +96,9 @@ public final class HazardCheck {
             if (change.kind() == Kind.INSERT) {
                 continue;
             }
-            if (definitions.isMariaDb() && definitions.hasAmbiguousRows(change.table())) {
+            if (definitions.isMariaDb()
+                    && bugs.contains(EngineBug.WRONG_ROW)
+                    && definitions.needsFixedApplier(change.table())) {
                 return Optional.of(new Finding(Hazard.AMBIGUOUS_ROWS, change.table()));
             }
             if (conflicts(change, interleaved(statement, changes, change))) {

@@ -7,8 +7,8 @@ import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
-import io.shareddb.engine.mysql.hazard.HazardCheck.Hazard;
 import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.io.IOException;
@@ -123,16 +123,17 @@ final class Obstacles {
                         && !source.catalog().hasTable("shareddb", "audit_head"), // The source may be another cluster.
                 "the cluster reserves the name of the database shareddb",
                 "move its objects, and drop it");
+        boolean picksWrongRows = EngineBug.WRONG_ROW.affects(target.value("SELECT VERSION()"));
         for (TableName table : source.catalog().tables()) {
             addIf(
                     table.isVersioned() || (table.isBaseTable() && !table.isTransactional()),
                     table.database() + "." + table.name() + " must be an InnoDB table without system versioning",
                     "convert it");
-            if (source.isMariaDb()
-                    && table.isBaseTable()
-                    && source.catalog().hasAmbiguousRows(table.database(), table.name())) {
-                found.add(Hazard.AMBIGUOUS_ROWS.describe(table.quoted()));
-            }
+            addIf(
+                    picksWrongRows && source.catalog().hasAmbiguousRows(table.database(), table.name()),
+                    "the cluster's MariaDB can pick the wrong row of " + table.quoted() + " ("
+                            + EngineBug.WRONG_ROW.describe() + ")",
+                    "run a fixed release on all nodes, or add a primary key");
         }
     }
 

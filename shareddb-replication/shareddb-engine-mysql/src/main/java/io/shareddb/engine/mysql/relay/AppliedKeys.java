@@ -1,12 +1,20 @@
 package io.shareddb.engine.mysql.relay;
 
+import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.ForeignKey;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.hazard.Footprint.Name;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.wire.MalformedPacketException;
 import java.io.Flushable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -28,10 +36,13 @@ import org.jspecify.annotations.Nullable;
 final class AppliedKeys {
     private record Lookup(Name table, boolean incoming) {}
 
+    private record Change(Name table, Kind kind) {}
+
     private final ReplicaProgress progress;
     private final Flushable keepAlive;
     private final Map<Lookup, List<ForeignKey>> cache = new HashMap<>();
     private final Map<Name, List<Catalog.Index>> indexes = new HashMap<>();
+    private final Map<Change, List<Column>> sqlColumns = new HashMap<>();
     private @Nullable EnginePosition awaited;
 
     AppliedKeys(ReplicaProgress progress, Flushable keepAlive) {
@@ -44,6 +55,7 @@ final class AppliedKeys {
         awaited = position;
         cache.clear();
         indexes.clear();
+        sqlColumns.clear();
     }
 
     /** Returns the keys that the table declares, or those that refer to it. The latter are slow to find on MariaDB. */
@@ -58,6 +70,32 @@ final class AppliedKeys {
 
     List<Catalog.Index> indexes(Name table) throws IOException {
         return cached(indexes, table, catalog -> catalog.indexes(table.database(), table.name()));
+    }
+
+    /** Returns the columns of the mapped table if {@link RowStatements} must make the change, and otherwise none. */
+    List<Column> columnsForSql(ByteBuf tableMap, Kind kind) throws IOException {
+        EventCursor map = EventCursor.at(tableMap);
+        Name table = new Name(map.database(), map.table());
+        Change change = new Change(table, kind);
+        List<Column> known = sqlColumns.computeIfAbsent(change, unused -> hasKey(tableMap) ? List.of() : null);
+        return known != null
+                ? known
+                : cached(
+                        sqlColumns,
+                        change,
+                        catalog -> EngineBug.WRONG_ROW.affects(catalog.version())
+                                        && catalog.hasAmbiguousRows(table.database(), table.name())
+                                        && !catalog.hasSideEffects(table.database(), table.name(), kind.name())
+                                ? catalog.columns(table.database(), table.name())
+                                : List.of());
+    }
+
+    private static boolean hasKey(ByteBuf tableMap) {
+        try {
+            return !TableMapEvent.read(tableMap, Checksum.CRC32).key().isEmpty();
+        } catch (MalformedPacketException e) { // The engine may know a column type that the codec does not.
+            return false;
+        }
     }
 
     private <K, V> List<V> cached(Map<K, List<V>> results, K lookup, Function<Catalog<RuntimeException>, List<V>> read)

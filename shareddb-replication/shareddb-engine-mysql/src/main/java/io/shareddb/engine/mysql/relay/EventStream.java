@@ -40,6 +40,7 @@ final class EventStream {
     private final PacketStream out;
     private final RelayDialect dialect;
     private final AppliedKeys keys;
+    private final RowStatements rowStatements;
     private final CRC32 checksum = new CRC32();
     private final ByteBuf scratch = Unpooled.buffer(256);
     /**
@@ -57,6 +58,7 @@ final class EventStream {
             writeHeartbeat();
             out.flush();
         });
+        this.rowStatements = new RowStatements(keys, this::copyEvent);
         this.dialect = dialect;
     }
 
@@ -187,7 +189,7 @@ final class EventStream {
     }
 
     private void copyRepaired(EventCursor cursor, StatementRepair repair, RowOrder order) throws IOException {
-        repair.writeBefore(cursor, this::copyEvent);
+        repair.writeBefore(cursor, rowStatements);
         List<ByteBuf> parts = order.split(cursor);
         for (int i = 0; i < parts.size() - 1; i++) {
             copyEvent(EventCursor.at(parts.get(i)));
@@ -196,7 +198,7 @@ final class EventStream {
         if (repair.splitsAfter(cursor) || (!parts.isEmpty() && cursor.endsStatement())) {
             last.markStatementEnd();
         }
-        copyEvent(last);
+        rowStatements.write(last);
     }
 
     /** Writes the current event of {@code cursor}. */

@@ -9,6 +9,7 @@ import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.mysql.hazard.Footprint;
@@ -46,13 +47,14 @@ final class HostedClusterAccess implements ClusterAccess {
     private final LoggedStatements statements =
             new LoggedStatements(() -> history().expedite(ReadDemand.WAITING));
     private final StoredPrograms programs = new StoredPrograms(this::adminDataSource, this::awaitApplied);
-    private final HazardCache hazards = new HazardCache(this::findHazard);
+    private final HazardCache hazards;
 
     // This node has not examined the transactions up to this one, so any of them may have changed accounts.
     private volatile long unobservedSeq;
 
     HostedClusterAccess(ProxyHost host) {
         this.host = host;
+        this.hazards = new HazardCache(host::engineVersions, this::findHazard);
         statements.addDdlListener(ddl -> programs.onDdlCommitted(ddl.seq(), ddl.sql()));
         statements.addDdlListener(ddl -> hazards.onDdlCommitted(ddl.sql()));
         host.onChange(role -> {
@@ -99,9 +101,9 @@ final class HostedClusterAccess implements ClusterAccess {
         return Optional.of(hazards);
     }
 
-    private HazardCheck.Result findHazard(Set<Footprint> footprints) {
+    private HazardCheck.Result findHazard(Set<EngineBug> bugs, Set<Footprint> footprints) {
         DataSource source = adminDataSource().orElseThrow(() -> new EngineException("the engine is not running"));
-        return HazardCheck.run(source, footprints);
+        return HazardCheck.run(source, bugs, footprints);
     }
 
     @Override

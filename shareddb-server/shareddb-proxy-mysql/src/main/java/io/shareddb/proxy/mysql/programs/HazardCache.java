@@ -3,16 +3,19 @@ package io.shareddb.proxy.mysql.programs;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -29,9 +32,12 @@ public final class HazardCache {
     /** The log commits DDL before the engine does, so a result from this period is checked once more. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
-    private record Entry(long version, boolean provisional) {}
+    private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final Function<Set<Footprint>, Result> check;
+    private record Entry(long version, Set<EngineBug> bugs, boolean provisional) {}
+
+    private final BiFunction<Set<EngineBug>, Set<Footprint>, Result> check;
+    private final Supplier<List<String>> engineVersions;
     private final Cache<Set<Footprint>, Entry> entries = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(MAX_BYTES / Footprint.BYTES_PER_NAME)
@@ -41,9 +47,16 @@ public final class HazardCache {
     private final ThreadPoolExecutor largeChecks = newExecutor(1);
     private final AtomicLong version = new AtomicLong();
     private volatile long changedNanos = System.nanoTime();
+    private volatile long polledNanos = System.nanoTime() - VERSION_POLL_INTERVAL.toNanos();
+    private volatile Set<EngineBug> bugs = Set.of(EngineBug.values());
 
-    /** @param check asks the leader's engine; it may block and throw */
-    public HazardCache(Function<Set<Footprint>, Result> check) {
+    /**
+     * @param engineVersions returns the versions of all members' engines without blocking
+     * @param check asks the leader's engine; it may block and throw
+     */
+    public HazardCache(
+            Supplier<List<String>> engineVersions, BiFunction<Set<EngineBug>, Set<Footprint>, Result> check) {
+        this.engineVersions = engineVersions;
         this.check = check;
     }
 
@@ -78,7 +91,10 @@ public final class HazardCache {
     /** Returns whether the statements are known to have no hazard. */
     public boolean isSafe(Set<Footprint> statements) {
         Entry entry = entries.getIfPresent(statements);
-        return entry != null && entry.version() == version.get() && (!entry.provisional() || isSettling());
+        return entry != null
+                && entry.version() == version.get()
+                && entry.bugs().containsAll(currentBugs())
+                && (!entry.provisional() || isSettling());
     }
 
     /** Checks the statements. The result completes on another thread, fails with the check, and can be cancelled. */
@@ -92,12 +108,20 @@ public final class HazardCache {
     }
 
     private Result load(Set<Footprint> statements) {
-        Entry entry = new Entry(version.get(), isSettling());
-        Result result = check.apply(statements);
+        Entry entry = new Entry(version.get(), currentBugs(), isSettling());
+        Result result = check.apply(entry.bugs(), statements);
         if (result.equals(Result.SAFE)) {
             entries.put(statements, entry);
         }
         return result;
+    }
+
+    private Set<EngineBug> currentBugs() {
+        if (System.nanoTime() - polledNanos >= VERSION_POLL_INTERVAL.toNanos()) {
+            bugs = EngineBug.affecting(engineVersions.get());
+            polledNanos = System.nanoTime();
+        }
+        return bugs;
     }
 
     private boolean isSettling() {

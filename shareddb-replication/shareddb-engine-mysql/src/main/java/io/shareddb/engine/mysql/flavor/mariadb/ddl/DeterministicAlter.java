@@ -237,7 +237,7 @@ final class DeterministicAlter {
         block.addIf(table.isVersioned(), () -> block.addError(errorMessage));
         probeTriggerPrivilege();
         block.addStatement("SET shareddb_column=IF(" + cannotExchange() + ",NULL," + table.partitionColumn() + ")");
-        block.addClause("IF NOT " + mayHaveTrigger("UPDATE") + " AND NOT " + table.hasAmbiguousRows()
+        block.addClause("IF NOT " + mayHaveTrigger("UPDATE")
                 + " AND (shareddb_rows<" + SMALL_TABLE_ROWS + " OR "
                 + table.hasUniqueKey() + " OR (shareddb_column IS NULL AND "
                 + table.has("statistics", "index_type='BTREE'") + ")) THEN");

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
-import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import java.util.List;
@@ -78,11 +77,6 @@ record TableExpressions(String schema, String name) {
                 "non_unique=0 GROUP BY index_name"
                         + " HAVING index_name='PRIMARY' OR SUM(nullable='YES' OR sub_part IS NOT NULL OR"
                         + " index_type='HASH')=0");
-    }
-
-    /** Returns a condition that is true if an applier may update the wrong row. */
-    String hasAmbiguousRows() {
-        return has("statistics", "TRUE" + Catalog.HAVING_AMBIGUOUS_ROWS);
     }
 
     /** Returns a condition that is true if every engine reads the rows in the same order. */
