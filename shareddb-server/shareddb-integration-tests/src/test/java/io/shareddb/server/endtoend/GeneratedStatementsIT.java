@@ -118,6 +118,43 @@ class GeneratedStatementsIT {
     }
 
     @Test
+    @Tag(Tags.MYSQL)
+    @Tag(Tags.BOTH_PRODUCTS)
+    void rowsWithoutAKeyAreNumberedInTheLeadersOrder() throws Exception {
+        TestNode follower = cluster.follower();
+        follower.execute(
+                "CREATE DATABASE gen",
+                "CREATE TABLE gen.p (v INT PRIMARY KEY)",
+                "INSERT INTO gen.p VALUES (1), (2), (3)",
+                "CREATE TABLE gen.t (v INT, `a``t` DATETIME ON UPDATE NOW(), FOREIGN KEY (v) REFERENCES gen.p (v))");
+        String url =
+                "jdbc:mysql://" + follower.host() + ":" + follower.clientPort() + "/gen?allowPublicKeyRetrieval=true";
+        String numbering = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY";
+        try (Connection client = DriverManager.getConnection(url, "generator", "generator");
+                Statement statement = client.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute("INSERT INTO t (v) VALUES (3)");
+            follower.execute("INSERT INTO gen.t (v) VALUES (2), (1), (2)");
+            assertThatThrownBy(() -> statement.execute(numbering)).hasMessageContaining("send COMMIT");
+            statement.execute("COMMIT");
+            statement.execute("CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.v = 1");
+            assertThatThrownBy(() -> statement.execute(numbering)).hasMessageContaining("rows that have no key");
+            statement.execute("DROP TRIGGER g");
+            assertThatThrownBy(() -> statement.execute(numbering + ", ADD UNIQUE (v)"))
+                    .hasMessageContaining("Duplicate");
+            statement.execute(numbering);
+            statement.execute("INSERT INTO t (v) VALUES (1)");
+            assertThat(Engines.column(statement, "SELECT CONCAT_WS(':', id, v, `a``t`) FROM t ORDER BY id"))
+                    .startsWith("1:3", "2:2", "3:1", "4:2")
+                    .last()
+                    .asString()
+                    .matches("\\d:1");
+            assertThat(Engines.column(statement, "SHOW COLUMNS FROM t")).containsExactly("v", "a`t", "id");
+        }
+        assertFollowersAreEqual();
+    }
+
+    @Test
     @Tag(Tags.BOTH_PRODUCTS)
     void checkDoesNotWaitForDdlThatWaitsForTheClient() throws Exception {
         TestNode leader = cluster.leader();

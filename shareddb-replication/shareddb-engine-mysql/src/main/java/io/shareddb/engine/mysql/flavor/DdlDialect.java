@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.flavor;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -51,10 +52,24 @@ public interface DdlDialect {
      * @param sql the SQL to execute instead of the original statement
      * @param cleanup the statements to execute if {@code sql} is interrupted
      * @param refusal the reason why nothing is executed, if the statement is refused
+     * @param preparation the statements to execute before {@code sql}; with them, every failure needs the cleanup
      */
-    record RewriteResult(String sql, List<String> cleanup, Optional<StatementPolicy.Refusal> refusal) {
+    record RewriteResult(
+            String sql, List<String> cleanup, Optional<StatementPolicy.Refusal> refusal, List<Step> preparation) {
+        /** A preparatory statement, and the error codes that count as its success. */
+        public record Step(String sql, Set<Integer> expectedErrors) {
+            public Step(String sql) {
+                this(sql, Set.of());
+            }
+        }
+
         public RewriteResult {
             cleanup = List.copyOf(cleanup);
+            preparation = List.copyOf(preparation);
+        }
+
+        public RewriteResult(String sql, List<String> cleanup, Optional<StatementPolicy.Refusal> refusal) {
+            this(sql, cleanup, refusal, List.of());
         }
 
         /** Returns whether the SQL takes table locks, which ends the session's {@code LOCK TABLES}. */

@@ -27,6 +27,9 @@ public record AlterTable(
         String waitClause,
         List<Item> items,
         String partitioning) {
+    /** The comment in a logged statement whose rows the proxy has given the same order on all engines. */
+    public static final String SAME_ORDER = "/* shareddb: same order */";
+
     private static final Pattern NON_COLUMN_ITEM =
             Pattern.compile("(?i)(INDEX|KEY|CONSTRAINT|PRIMARY|UNIQUE|FULLTEXT|SPATIAL"
                     + "|FOREIGN|CHECK|PARTITION|VECTOR (INDEX|KEY|[(])|PERIOD (FOR|IF)|SYSTEM VERSIONING)( .*)?");

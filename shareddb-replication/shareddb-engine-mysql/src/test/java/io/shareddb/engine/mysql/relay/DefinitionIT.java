@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.engine.mysql.sql.AlterTable;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
@@ -511,8 +512,7 @@ class DefinitionIT {
                 assertThat(rewrite(dialect, session, addAutoIncrement).refusal())
                         .isEmpty();
                 run(session, "INSERT INTO t VALUES (1), (2)");
-                assertThat(rewrite(dialect, session, addAutoIncrement).refusal())
-                        .isPresent();
+                assertThat(rewrite(dialect, session, addAutoIncrement).sql()).contains(AlterTable.SAME_ORDER);
                 assertThat(rewrite(dialect, session, "DO 1; " + addAutoIncrement)
                                 .refusal())
                         .isPresent();
@@ -525,8 +525,8 @@ class DefinitionIT {
                 assertThat(rewrite(dialect, session, modifyAutoIncrement).refusal())
                         .isEmpty();
                 run(session, "UPDATE t SET v = NULL");
-                assertThat(rewrite(dialect, session, modifyAutoIncrement).refusal())
-                        .isPresent();
+                assertThat(rewrite(dialect, session, modifyAutoIncrement).preparation())
+                        .isNotEmpty();
                 run(session, "CREATE TABLE k (id SERIAL) SELECT 1 AS id", "CREATE TEMPORARY TABLE own SELECT * FROM t");
                 assertThat(rewrite(dialect, session, "ALTER TABLE k MODIFY id INT, ADD n SERIAL")
                                 .refusal())

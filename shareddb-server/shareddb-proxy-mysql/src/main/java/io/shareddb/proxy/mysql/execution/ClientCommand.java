@@ -54,6 +54,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     private @Nullable Backend requiredBackend;
     private Set<Footprint> footprints = Set.of();
     private boolean hazardsChecked;
+    private boolean cleansUpAfterAnyError;
     private boolean rewritten;
     private List<String> cleanup = List.of();
     private @Nullable TracedCommit trace;
@@ -373,8 +374,13 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
         return cleanup;
     }
 
-    void cleanup(List<String> statements) {
+    void cleanup(List<String> statements, boolean afterAnyError) {
         cleanup = statements;
+        cleansUpAfterAnyError = afterAnyError;
+    }
+
+    boolean cleansUpAfterAnyError() {
+        return cleansUpAfterAnyError;
     }
 
     /** Returns whether the statement has already been rewritten for the engine. */

@@ -16,6 +16,7 @@ import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,10 +28,17 @@ final class DdlRewriter {
     private static final Refusal UNDER_LOCK_TABLES =
             new Refusal("this ALTER TABLE under LOCK TABLES", "it needs its own lock; send UNLOCK TABLES first");
 
+    /** The preparation would commit the open transaction unnoticed, and a failover could then replay it. */
+    private static final Refusal CANNOT_PREPARE = new Refusal(
+            "numbering rows that have no key in a transaction or a prepared statement",
+            "send COMMIT, and then the statement as a plain query");
+
     private final EngineCache engine;
+    private final Execution execution;
     private final Execution.StepListener step;
 
-    DdlRewriter(EngineCache engine, Execution.StepListener step) {
+    DdlRewriter(EngineCache engine, Execution execution, Execution.StepListener step) {
+        this.execution = execution;
         this.engine = engine;
         this.step = step;
     }
@@ -69,6 +77,7 @@ final class DdlRewriter {
                 step.stepFailed(lookupResult.error().get());
             } else {
                 applyRewriting(
+                        backend,
                         request,
                         state,
                         sql,
@@ -110,7 +119,8 @@ final class DdlRewriter {
         return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.MAINTENANCE;
     }
 
-    private void applyRewriting(ClientCommand request, SessionState state, String sql, RewriteResult rewriteResult) {
+    private void applyRewriting(
+            Backend backend, ClientCommand request, SessionState state, String sql, RewriteResult rewriteResult) {
         Optional<Refusal> refusal = rewriteResult.takesLocks() && state.pins().isPinnedBy(StateKind.TABLE_LOCK)
                 ? Optional.of(UNDER_LOCK_TABLES)
                 : rewriteResult.refusal();
@@ -118,10 +128,43 @@ final class DdlRewriter {
             step.stepFailed(ProxyErrors.refused(refusal.get()));
             return;
         }
-        request.cleanup(rewriteResult.cleanup().stream()
-                .map(ClientCharset::unmarkTrailingBytes)
-                .toList());
+        boolean prepares = !rewriteResult.preparation().isEmpty();
+        if (prepares && (state.inTransaction() || request.command() != CommandCode.QUERY)) {
+            step.stepFailed(ProxyErrors.refused(CANNOT_PREPARE));
+            return;
+        }
+        request.cleanup(
+                rewriteResult.cleanup().stream()
+                        .map(ClientCharset::unmarkTrailingBytes)
+                        .toList(),
+                prepares);
         request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(rewriteResult.sql()));
-        step.stepCompleted();
+        prepare(backend, request, rewriteResult.preparation().iterator());
+    }
+
+    private void prepare(Backend backend, ClientCommand request, Iterator<RewriteResult.Step> steps) {
+        if (request.packet() == null) {
+            cleanUp(backend, request.cleanup().iterator(), step::stepCompleted);
+        } else if (steps.hasNext()) {
+            execution.stopTimer(); // A step takes as long as the table needs.
+            RewriteResult.Step next = steps.next();
+            InternalQuery.run(backend, ClientCharset.unmarkTrailingBytes(next.sql()))
+                    .thenAccept(result -> result.error()
+                            .filter(error -> !next.expectedErrors().contains(error.number()))
+                            .ifPresentOrElse(
+                                    error -> cleanUp(
+                                            backend, request.cleanup().iterator(), () -> step.stepFailed(error)),
+                                    () -> prepare(backend, request, steps)));
+        } else {
+            step.stepCompleted();
+        }
+    }
+
+    private static void cleanUp(Backend backend, Iterator<String> statements, Runnable done) {
+        if (statements.hasNext() && backend.isOpen()) {
+            InternalQuery.run(backend, statements.next()).thenRun(() -> cleanUp(backend, statements, done));
+        } else {
+            done.run();
+        }
     }
 }

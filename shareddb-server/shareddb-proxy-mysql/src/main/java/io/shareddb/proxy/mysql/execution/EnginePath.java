@@ -59,7 +59,7 @@ final class EnginePath extends BackendPath {
                     .isPresent();
         }
         return checkHazards(request, backend, step)
-                || rewriteDdl(request, backend, step)
+                || rewriteDdl(execution, request, backend, step)
                 || requirePrograms(execution, request, step)
                 || loadStoredPrograms(request, step)
                 || proveValues(execution, request, backend, step)
@@ -182,9 +182,10 @@ final class EnginePath extends BackendPath {
                 && new HazardStep(session, hazards.get(), request, backend, step).begin();
     }
 
-    private boolean rewriteDdl(ClientCommand request, Backend backend, Execution.StepListener step) {
+    private boolean rewriteDdl(
+            Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
         return DdlRewriter.mayBeDdl(request)
-                && new DdlRewriter(session.engine(), step).begin(backend, request, session.state());
+                && new DdlRewriter(session.engine(), execution, step).begin(backend, request, session.state());
     }
 
     /**

@@ -80,7 +80,7 @@ final class SessionVariableTracker {
                     .filter("0"::equals)
                     .ifPresent(free -> state.pins().removeLock(name)));
         }
-        if (response.interrupted()) {
+        if (response.interrupted() || (response.failed() && request.cleansUpAfterAnyError())) {
             cleanup.addAll(request.cleanup());
         }
         if (response.failed()

@@ -10,6 +10,7 @@ import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.DefaultExpression;
 import io.shareddb.engine.mysql.sql.EarlierStatements;
 import io.shareddb.engine.mysql.sql.MemoryTables;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -44,6 +45,17 @@ final class MySqlDdlDialect implements DdlDialect {
             EnumSet.of(DdlSetting.DIV_PRECISION_INCREMENT, DdlSetting.BLOCK_ENCRYPTION_MODE);
 
     private static final int MAX_HAZARDS = 2_000;
+
+    /** Without an index, a follower scans the table for each event of an {@code UPDATE}. */
+    private static final int MAX_UNINDEXED_ROWS = 50_000;
+
+    /** The start of the context if the statement needs {@link RowNumbering}. Its kept columns follow. */
+    private static final String NUMBERING = "numbering";
+
+    /** The context if the statement needs {@link RowNumbering}, but its table does not permit that. */
+    private static final String UNORDERED = "unordered";
+
+    private static final String HAS_ON_UPDATE = "s.extra LIKE '%on update%'";
     private static final Refusal UNORDERED_ROWS_REFUSAL = new Refusal(
             "numbering rows that have no key",
             "create a new table with the key, fill it by INSERT ... SELECT, rename it");
@@ -70,26 +82,51 @@ final class MySqlDdlDialect implements DdlDialect {
         return DdlParser.mayContainDdl(sql);
     }
 
-    /** Returns a query for the index of the first hazard whose condition is true. */
+    /** Returns a query for the index of the first hazard whose condition is true, or else for {@link #NUMBERING}. */
     @Override
     public String contextQuery(String sql, boolean backslashEscapes) {
         List<Hazard> hazards = hazardsOutsideRoutines(sql, backslashEscapes);
+        String numbering = soleNumbering(sql, backslashEscapes)
+                .map(alter -> numberingContext(alter, new EarlierStatements("", backslashEscapes)))
+                .orElse("NULL");
         return IntStream.range(0, hazards.size())
                 .mapToObj(i -> "IF(" + hazards.get(i).condition() + "," + i + ",NULL),")
-                .collect(Collectors.joining("", "SELECT CAST(COALESCE(", "NULL) AS BINARY) LIMIT 1"));
+                .collect(Collectors.joining(
+                        "",
+                        "SELECT /*+ SET_VAR(group_concat_max_len=1048576) */ CAST(COALESCE(",
+                        numbering + ") AS BINARY) LIMIT 1"));
+    }
+
+    /** Returns the only statement if it numbers rows. The cleanup would commit a later statement's transaction. */
+    private static Optional<AlterTable> soleNumbering(String sql, boolean backslashEscapes) {
+        return DdlParser.parse(sql, backslashEscapes).stream()
+                .findFirst()
+                .filter(ddl -> ddl.placement() == Placement.FIRST
+                        && !sql.contains("/*!")
+                        && SqlTokens.codeOf(sql.substring(ddl.end())).matches("[; ]*"))
+                .flatMap(DdlStatement::alter)
+                .filter(alter -> alter.items().stream().anyMatch(AlterTable.Item::setsAutoIncrement));
     }
 
     @Override
     public RewriteResult rewrite(
             String sql, boolean backslashEscapes, String probeResult, Predicate<String> isTemporary) {
-        if (!probeResult.isEmpty()) {
+        if (probeResult.equals(UNORDERED)) {
+            return new RewriteResult(sql, List.of(), Optional.of(UNORDERED_ROWS_REFUSAL));
+        }
+        boolean numbers = probeResult.startsWith(NUMBERING);
+        if (!probeResult.isEmpty() && !numbers) {
             Hazard detected = hazardsOutsideRoutines(sql, backslashEscapes).get(Integer.parseInt(probeResult));
             return new RewriteResult(sql, List.of(), Optional.of(detected.refusal()));
         }
         if (DdlParser.parse(sql, backslashEscapes, false, isTemporary).stream().anyMatch(DdlStatement::likeTemporary)) {
             return new RewriteResult(sql, List.of(), Optional.of(LIKE_TEMPORARY_REFUSAL));
         }
-        return RewriteResult.of(withChecksInRoutines(MemoryTables.withInnoDb(sql, backslashEscapes), backslashEscapes));
+        String text = withChecksInRoutines(MemoryTables.withInnoDb(sql, backslashEscapes), backslashEscapes);
+        return numbers
+                ? RowNumbering.rewrite(
+                        soleNumbering(text, backslashEscapes).orElseThrow(), probeResult.substring(NUMBERING.length()))
+                : RewriteResult.of(text);
     }
 
     private static String withChecksInRoutines(String sql, boolean backslashEscapes) {
@@ -98,7 +135,7 @@ final class MySqlDdlDialect implements DdlDialect {
         for (DdlStatement ddl : DdlParser.parse(sql, backslashEscapes)) {
             String text = sql.substring(ddl.begin(), ddl.end());
             for (Hazard hazard : ddl.placement() == Placement.NESTED
-                    ? hazards(ddl, new EarlierStatements("", backslashEscapes))
+                    ? hazards(ddl, new EarlierStatements("", backslashEscapes), false)
                     : List.<Hazard>of()) {
                 text = DdlParser.wrapInCondition("NOT (" + hazard.condition() + ")", text, signal(hazard.refusal()));
             }
@@ -129,8 +166,10 @@ final class MySqlDdlDialect implements DdlDialect {
         }
         for (DdlStatement ddl : statements) {
             if (ddl.placement() != Placement.NESTED) {
+                boolean direct = ddl.placement() == Placement.FIRST
+                        && soleNumbering(sql, backslashEscapes).isPresent();
                 earlier.readUpTo(ddl.begin());
-                hazards.addAll(hazards(ddl, earlier));
+                hazards.addAll(hazards(ddl, earlier, direct));
                 TextTooLargeException.check(hazards.size(), MAX_HAZARDS, "checks");
             }
         }
@@ -141,8 +180,9 @@ final class MySqlDdlDialect implements DdlDialect {
      * Returns the hazards of one DDL statement.
      *
      * @param earlier the statements that run after the conditions are evaluated and before the DDL statement
+     * @param direct whether {@link RowNumbering} can run its steps before the statement
      */
-    private static List<Hazard> hazards(DdlStatement ddl, EarlierStatements earlier) {
+    private static List<Hazard> hazards(DdlStatement ddl, EarlierStatements earlier, boolean direct) {
         List<Hazard> hazards = new ArrayList<>();
         for (DdlSetting setting : DdlSetting.values()) {
             boolean relevant = SCHEMA_SETTINGS.contains(setting)
@@ -173,40 +213,78 @@ final class MySqlDdlDialect implements DdlDialect {
             alter.items().stream()
                     .filter(AlterTable.Item::setsAutoIncrement)
                     .findFirst()
-                    .ifPresent(item -> hazards.addAll(autoIncrementHazards(alter, item, earlier)));
+                    .ifPresent(item -> hazards.addAll(autoIncrementHazards(alter, item, earlier, direct)));
         });
         return hazards;
     }
 
     private static List<Hazard> autoIncrementHazards(
-            AlterTable alter, AlterTable.Item item, EarlierStatements earlier) {
+            AlterTable alter, AlterTable.Item item, EarlierStatements earlier, boolean direct) {
         List<Hazard> hazards = new ArrayList<>(List.of(new Hazard("@@insert_id<>0", INSERT_ID_REFUSAL)));
         if (earlier.mayReplaceTable(alter.name())) {
             return hazards; // The table cannot be inspected yet.
         }
+        if (!direct) {
+            hazards.add(new Hazard(
+                    lacksKey(alter) + " AND " + numberedRows(alter, earlier, 2) + "=2", UNORDERED_ROWS_REFUSAL));
+        }
+        if (item.column().isPresent()
+                && alter.items().stream().anyMatch(other -> containsPattern(other.text(), "^(MODIFY|CHANGE)"))
+                && alter.items().stream().noneMatch(other -> containsPattern(other.text(), "AUTO_INCREMENT[ =]+\\d"))) {
+
+            hazards.add(new Hazard(
+                    existsCondition(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND "
+                            + rowCount(alter, "", 2) + ">0",
+                    AUTO_INCREMENT_REFUSAL));
+        }
+        return hazards;
+    }
+
+    /** Counts the rows only once, because a query cannot open a temporary table twice. */
+    private static String numberingContext(AlterTable alter, EarlierStatements earlier) {
+        String assignment = "REPLACE(',`?`=`?`','?',REPLACE(s.column_name,'`','``'))";
+        String numbering = "(SELECT CONCAT('" + NUMBERING + "',IFNULL(GROUP_CONCAT(" + assignment
+                + " SEPARATOR ''),''))" + fromClause(alter, "columns", HAS_ON_UPDATE) + ")";
+        String rows = numberedRows(alter, earlier, MAX_UNINDEXED_ROWS);
+        String tooMany = MAX_UNINDEXED_ROWS + "+" + existsCondition(alter, "statistics", "s.index_type='BTREE'");
+        return "IF(" + lacksKey(alter) + ",CASE INTERVAL(" + rows + ",2,IF(" + canBeOrdered(alter) + "," + tooMany
+                + ",2)) WHEN 1 THEN " + numbering + " WHEN 2 THEN '" + UNORDERED + "' END,NULL)";
+    }
+
+    /** Returns an expression that counts the rows that get a number, up to {@code limit}. */
+    private static String numberedRows(AlterTable alter, EarlierStatements earlier, int limit) {
+        AlterTable.Item item = alter.items().stream()
+                .filter(AlterTable.Item::setsAutoIncrement)
+                .findFirst()
+                .orElseThrow();
         boolean isNewColumn = item.column().isPresent()
                 || earlier.mayAddColumn(item.autoIncrementColumn().replace("`", ""));
-        String rowCountUpToTwo = "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s"
-                + (isNewColumn ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0") + " LIMIT 2) few)";
+        String where = isNewColumn ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0";
+        return rowCount(alter, where, limit);
+    }
+
+    private static String lacksKey(AlterTable alter) {
         String ordered = existsCondition(alter, "tables", "s.engine='InnoDB'") + " AND "
                 + existsCondition(
                         alter,
                         "statistics",
                         "s.non_unique=0 GROUP BY s.index_name HAVING MAX(s.index_name='PRIMARY')"
                                 + " OR SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0");
-        hazards.add(new Hazard(
-                existsCondition(alter, "tables", "TRUE") + " AND NOT (" + ordered + ") AND " + rowCountUpToTwo + "=2",
-                UNORDERED_ROWS_REFUSAL));
-        if (item.column().isPresent()
-                && alter.items().stream().anyMatch(other -> containsPattern(other.text(), "^(MODIFY|CHANGE)"))
-                && alter.items().stream().noneMatch(other -> containsPattern(other.text(), "AUTO_INCREMENT[ =]+\\d"))) {
+        return existsCondition(alter, "tables", "TRUE") + " AND NOT (" + ordered + ")";
+    }
 
-            hazards.add(new Hazard(
-                    existsCondition(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND " + rowCountUpToTwo
-                            + ">0",
-                    AUTO_INCREMENT_REFUSAL));
-        }
-        return hazards;
+    /** Returns a condition that is true if the table permits {@link RowNumbering}, in any client's character set. */
+    private static String canBeOrdered(AlterTable alter) {
+        String suitable = "s.engine='InnoDB' AND s.create_options NOT LIKE '%partitioned%'"
+                + " AND NOT EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_manipulation='UPDATE'"
+                + " AND event_object_schema=s.table_schema AND event_object_table=s.table_name)";
+        String obstacle = "(s.extra LIKE '%auto_increment%' OR " + HAS_ON_UPDATE
+                + " AND LENGTH(s.column_name)>CHAR_LENGTH(s.column_name))";
+        return existsCondition(alter, "tables", suitable) + " AND NOT " + existsCondition(alter, "columns", obstacle);
+    }
+
+    private static String rowCount(AlterTable alter, String where, int limit) {
+        return "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s" + where + " LIMIT " + limit + ") few)";
     }
 
     private static boolean containsPattern(CharSequence text, String regex) {
@@ -218,9 +296,13 @@ final class MySqlDdlDialect implements DdlDialect {
      * Temporary tables have no such rows.
      */
     private static String existsCondition(AlterTable alter, String view, String condition) {
-        return "EXISTS (SELECT 1 FROM information_schema." + view + " s WHERE s.table_schema="
+        return "EXISTS (SELECT 1" + fromClause(alter, view, condition) + ")";
+    }
+
+    private static String fromClause(AlterTable alter, String view, String condition) {
+        return " FROM information_schema." + view + " s WHERE s.table_schema="
                 + (alter.database().isEmpty() ? "DATABASE()" : literal(alter.database())) + " AND s.table_name="
-                + literal(alter.name()) + " AND " + condition + ")";
+                + literal(alter.name()) + " AND " + condition;
     }
 
     private static String literal(String text) {
