@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
@@ -123,7 +124,13 @@ class GeneratedStatementsIT {
     @Test
     @Tag(Tags.MARIADB)
     void refusalCoversPreparedAndLongStatementsThroughAFollower() throws Exception {
-        cluster.leader().execute("CREATE DATABASE gen", "CREATE TABLE gen.表 (u INT UNIQUE, n INT, KEY (n))");
+        cluster.leader()
+                .execute(
+                        "CREATE DATABASE gen",
+                        "CREATE TABLE gen.p (id INT PRIMARY KEY)",
+                        "CREATE TABLE gen.表 (u INT REFERENCES gen.p (id))",
+                        "CREATE TRIGGER gen.t AFTER DELETE ON gen.表 FOR EACH ROW"
+                                + " BEGIN SET foreign_key_checks = 0; DELETE FROM p; END");
         for (String charset : List.of("UTF-8", "SJIS")) {
             try (Connection client =
                             cluster.follower().connect("gen", "&useServerPrepStmts=true&characterEncoding=" + charset);
@@ -146,6 +153,43 @@ class GeneratedStatementsIT {
                 "INSERT INTO t VALUES (1, NULL), (2, 1)",
                 "DELETE FROM t ORDER BY k DESC");
         assertThat(runAndCompare(statements, "a tree")).isEmpty();
+    }
+
+    @Test
+    @Tag(Tags.MYSQL)
+    @Tag(Tags.BOTH_PRODUCTS)
+    void rowsWithoutAKeyAreNumberedInTheLeadersOrder() throws Exception {
+        TestNode follower = cluster.follower();
+        follower.execute(
+                "CREATE DATABASE gen",
+                "CREATE TABLE gen.p (v INT PRIMARY KEY)",
+                "INSERT INTO gen.p VALUES (1), (2), (3)",
+                "CREATE TABLE gen.t (v INT, `a``t` DATETIME ON UPDATE NOW(), FOREIGN KEY (v) REFERENCES gen.p (v))");
+        String url =
+                "jdbc:mysql://" + follower.host() + ":" + follower.clientPort() + "/gen?allowPublicKeyRetrieval=true";
+        String numbering = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY";
+        try (Connection client = DriverManager.getConnection(url, "generator", "generator");
+                Statement statement = client.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute("INSERT INTO t (v) VALUES (3)");
+            follower.execute("INSERT INTO gen.t (v) VALUES (2), (1), (2)");
+            assertThatThrownBy(() -> statement.execute(numbering)).hasMessageContaining("send COMMIT");
+            statement.execute("COMMIT");
+            statement.execute("CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.v = 1");
+            assertThatThrownBy(() -> statement.execute(numbering)).hasMessageContaining("rows that have no key");
+            statement.execute("DROP TRIGGER g");
+            assertThatThrownBy(() -> statement.execute(numbering + ", ADD UNIQUE (v)"))
+                    .hasMessageContaining("Duplicate");
+            statement.execute(numbering);
+            statement.execute("INSERT INTO t (v) VALUES (1)");
+            assertThat(Engines.column(statement, "SELECT CONCAT_WS(':', id, v, `a``t`) FROM t ORDER BY id"))
+                    .startsWith("1:3", "2:2", "3:1", "4:2")
+                    .last()
+                    .asString()
+                    .matches("\\d:1");
+            assertThat(Engines.column(statement, "SHOW COLUMNS FROM t")).containsExactly("v", "a`t", "id");
+        }
+        assertFollowersAreEqual();
     }
 
     @Test
@@ -179,6 +223,12 @@ class GeneratedStatementsIT {
 
     /** Runs each section after the schema. Exactly the statements that end with a mark must be refused. */
     private void runCases(String resource) throws IOException, SQLException {
+        boolean unfixed;
+        try (Connection engine = cluster.leader().connectEngine();
+                Statement statement = engine.createStatement()) {
+            unfixed = EngineBug.WRONG_ROW.affects(
+                    Engines.column(statement, "SELECT VERSION()").get(0));
+        }
         Map<String, List<String>> sections = readSections(resource);
         List<String> schema = Objects.requireNonNull(sections.remove("schema"));
         for (Map.Entry<String, List<String>> section : sections.entrySet()) {
@@ -187,7 +237,8 @@ class GeneratedStatementsIT {
             assertThat(runAndCompare(statements, section.getKey()))
                     .map(error -> error.split(Pattern.quote(": " + REFUSAL), -1)[0])
                     .containsExactlyElementsOf(statements.stream()
-                            .filter(sql -> sql.endsWith("-- refused"))
+                            .filter(sql ->
+                                    sql.endsWith("-- refused") || (unfixed && sql.endsWith("-- refused unless fixed")))
                             .toList());
         }
     }

@@ -27,7 +27,7 @@ public record AlterTable(
         String waitClause,
         List<Item> items,
         String partitioning) {
-    /** Marks a rewritten statement before which all engines have received the leader's row order. */
+    /** The comment in a logged statement whose rows the proxy has given the same order on all engines. */
     public static final String SAME_ORDER = "/* shareddb: same order */";
 
     private static final Pattern NON_COLUMN_ITEM =

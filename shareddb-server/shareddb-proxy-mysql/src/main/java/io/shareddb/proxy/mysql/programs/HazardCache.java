@@ -3,9 +3,11 @@ package io.shareddb.proxy.mysql.programs;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -30,9 +33,12 @@ public final class HazardCache {
     /** The log commits DDL before the engine does, so a result from this period is checked once more. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
-    private record Entry(long version, boolean provisional, Result result) {}
+    private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final Function<Set<Footprint>, Result> check;
+    private record Entry(long version, Set<EngineBug> bugs, boolean provisional, Result result) {}
+
+    private final BiFunction<Set<EngineBug>, Set<Footprint>, Result> check;
+    private final Supplier<List<String>> engineVersions;
     private final Cache<Set<Footprint>, Entry> entries = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(MAX_BYTES / Footprint.BYTES_PER_NAME)
@@ -42,9 +48,16 @@ public final class HazardCache {
     private final ThreadPoolExecutor largeChecks = newExecutor(1);
     private final AtomicLong version = new AtomicLong();
     private volatile long changedNanos = System.nanoTime();
+    private volatile long polledNanos = System.nanoTime() - VERSION_POLL_INTERVAL.toNanos();
+    private volatile Set<EngineBug> bugs = Set.of(EngineBug.values());
 
-    /** @param check asks the leader's engine; it may block and throw */
-    public HazardCache(Function<Set<Footprint>, Result> check) {
+    /**
+     * @param engineVersions returns the versions of all members' engines without blocking
+     * @param check asks the leader's engine; it may block and throw
+     */
+    public HazardCache(
+            Supplier<List<String>> engineVersions, BiFunction<Set<EngineBug>, Set<Footprint>, Result> check) {
+        this.engineVersions = engineVersions;
         this.check = check;
     }
 
@@ -84,6 +97,7 @@ public final class HazardCache {
     private Optional<Result> cached(Set<Footprint> statements) {
         return Optional.ofNullable(entries.getIfPresent(statements))
                 .filter(entry -> entry.version() == version.get() && (!entry.provisional() || isSettling()))
+                .filter(entry -> entry.bugs().containsAll(currentBugs()))
                 .map(Entry::result);
     }
 
@@ -100,11 +114,20 @@ public final class HazardCache {
     private Result load(Set<Footprint> statements) {
         long checkedVersion = version.get();
         boolean provisional = isSettling();
-        Result result = check.apply(statements);
+        Set<EngineBug> checkedBugs = currentBugs();
+        Result result = check.apply(checkedBugs, statements);
         if (result.equals(Result.SAFE) || (result.complete() && result.needsGlobalZone())) {
-            entries.put(statements, new Entry(checkedVersion, provisional, result));
+            entries.put(statements, new Entry(checkedVersion, checkedBugs, provisional, result));
         }
         return result;
+    }
+
+    private Set<EngineBug> currentBugs() {
+        if (System.nanoTime() - polledNanos >= VERSION_POLL_INTERVAL.toNanos()) {
+            bugs = EngineBug.affecting(engineVersions.get());
+            polledNanos = System.nanoTime();
+        }
+        return bugs;
     }
 
     private boolean isSettling() {
