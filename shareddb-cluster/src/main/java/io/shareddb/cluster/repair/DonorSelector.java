@@ -18,21 +18,13 @@ final class DonorSelector {
      *     from the snapshot
      */
     static List<Member> candidates(List<PeerStatus> peers, long seq) {
-        return upToRank(1, peers, seq);
-    }
 
-    /** Returns the possible donors that are followers. Only followers can provide a file snapshot. */
-    static List<Member> followers(List<PeerStatus> peers, long seq) {
-        return upToRank(0, peers, seq);
-    }
-
-    private static List<Member> upToRank(int maxRank, List<PeerStatus> peers, long seq) {
         ToDoubleFunction<PeerStatus> lag = peer -> {
             NodeStatus status = peer.lastKnown();
             return status == null ? Double.MAX_VALUE : status.lagSeconds();
         };
         return peers.stream()
-                .filter(peer -> peer.reachable() && rank(peer) <= maxRank && hasApplied(peer, seq))
+                .filter(peer -> peer.reachable() && rank(peer) <= 1 && hasApplied(peer, seq))
                 .sorted(Comparator.comparingInt(DonorSelector::rank).thenComparingDouble(lag))
                 .map(PeerStatus::member)
                 .toList();

@@ -97,15 +97,14 @@ public final class SnapshotInstaller {
         }
         Optional<FileSnapshots> files = target.fileReceiver();
         if (files.isPresent()) {
-            boolean filesOnly = files.get() instanceof PhysicalReplica;
-            Optional<EnginePosition> position =
-                    receiveFiles(files.get(), filesOnly ? donors : DonorSelector.followers(peers.get(), seq), progress);
+
+            Optional<EnginePosition> position = receiveFiles(files.get(), donors, progress);
             if (position.isPresent()) {
                 progress.accept("starting the engine on the copy");
                 target.replaceFiles();
                 return position.get();
             }
-            if (filesOnly) {
+            if (files.get() instanceof PhysicalReplica) {
                 throw new ReseedException("no other node provided a complete copy; this node's log has the reasons");
             }
         }

@@ -260,9 +260,9 @@ final class Reseeding {
                                 && canReplay(lastResort);
                     case NEVER -> false;
                 };
-        // An engine that can load rows tries a file snapshot only once, because it may be unable to use the files.
+        // Attempts alternate, because the engine may be unable to use the files, and some objects stop a row copy.
         Optional<FileSnapshots> files =
-                backOff.failures() == 0 || context.physicalReplica().isPresent()
+                backOff.failures() % 2 == 0 || context.physicalReplica().isPresent()
                         ? data().flatMap(DataDirectory::fileSnapshots)
                         : Optional.empty();
         long minSeq = Math.min(stoppedAtSeq + 1, context.history().committed().seq());

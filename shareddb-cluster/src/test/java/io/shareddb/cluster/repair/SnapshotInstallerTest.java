@@ -49,7 +49,6 @@ class SnapshotInstallerTest {
                 peer("rebuilt", NodeState.RESEEDING, 0, true));
         assertThat(DonorSelector.candidates(peers, 9).stream().map(Member::name))
                 .containsExactly("close", "late", "leader");
-        assertThat(DonorSelector.followers(peers, 9).stream().map(Member::name)).containsExactly("close", "late");
     }
 
     @Test
@@ -171,9 +170,9 @@ class SnapshotInstallerTest {
     }
 
     @Test
-    void fileSnapshotIsPreferredToRowSnapshot() throws Exception {
+    void filesOfTheLeaderArePreferredToRows() throws Exception {
         List<PeerStatus> peers =
-                List.of(peer("first", NodeState.FOLLOWING, 0, true), peer("second", NodeState.FOLLOWING, 1, true));
+                List.of(peer("first", NodeState.FOLLOWING, 0, true), peer("second", NodeState.LEADING, 0, true));
         RecordingTarget target = new RecordingTarget("second");
         assertThat(installerReceivingDonorNames(peers)
                         .load(target, 0, line -> {})

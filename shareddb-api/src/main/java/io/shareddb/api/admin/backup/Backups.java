@@ -137,7 +137,8 @@ public final class Backups {
                     .ifPresent(warning -> monitor.recordEvent(
                             "backup", "warn", null, "Backup " + request.name() + " is not a file copy", warning));
             BackupEngine.Dump dump = snapshot.isPresent()
-                    ? new BackupEngine.Dump(snapshot.get().position(), List.of())
+                    ? new BackupEngine.Dump(
+                            snapshot.get().position(), List.of(), snapshot.get().differences())
                     : writer.dump(() -> file.begin(true, true), taskContext, job::percent);
             String format = snapshot.map(BackupEngine.Snapshot::fileSuffix)
                     .orElse(writer.fileSuffix() + BackupCodec.COMPRESSED_SUFFIX);
@@ -150,7 +151,12 @@ public final class Backups {
                     dump.position().text(),
                     host.history().committed().mark().text(),
                     host.settings().codec().keyId(cluster),
-                    info.variant());
+                    info.variant(),
+                    dump.differences());
+            if (!dump.differences().isEmpty()) {
+                String detail = String.join("\n", dump.differences());
+                monitor.recordEvent("backup", "warn", null, "Backup " + request.name() + " is not exact", detail);
+            }
 
             return file.finish(format + host.settings().codec().suffix(), seq, source, "", dump.tables());
         } finally {

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.BackupEngine.ScratchProgram;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
@@ -46,10 +47,19 @@ final class PointInTimeInstances implements AutoCloseable {
     PointInTimeInstance build(RestorePoint point, BackupJob job) throws IOException, InterruptedException {
         try {
             return buildOnce(point, Optional.empty(), job);
-        } catch (DumpException e) {
-            RestorePoint olderPoint = resolver.withOlderBase(point).orElseThrow(() -> e);
+        } catch (DumpException | EngineException e) {
+            // The log may need an object that an inexact backup lacks.
+            boolean inexact = point.base()
+                    .map(base -> base.backup().source())
+                    .filter(source -> !source.differences().isEmpty())
+                    .isPresent();
+            Optional<RestorePoint> older =
+                    e instanceof DumpException || inexact ? resolver.withOlderBase(point) : Optional.empty();
+            if (older.isEmpty()) {
+                throw e;
+            }
             log.warn("skipping a backup that cannot be loaded for {}: {}", point.label(), e.getMessage());
-            return build(olderPoint, job);
+            return build(older.get(), job);
         }
     }
 

@@ -4,6 +4,8 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
+import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.dump.DumpWriter;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
@@ -11,11 +13,15 @@ import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.snapshot.SnapshotProgress;
+import io.shareddb.engine.snapshot.SnapshotWriter;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
@@ -37,7 +43,7 @@ record MySqlBackupEngine(EngineConfig config, Supplier<MySqlProcess> engine) imp
         return DumpWriter.dump(engine.get(), destination, taskContext, progress);
     }
 
-    /** Copies the files of a managed follower, and otherwise the rows. */
+    /** Copies the files of a managed engine, and otherwise the rows. */
     @Override
     public Optional<Snapshot> snapshot(Destination destination, TaskContext taskContext, DoubleConsumer progress)
             throws IOException {
@@ -55,13 +61,16 @@ record MySqlBackupEngine(EngineConfig config, Supplier<MySqlProcess> engine) imp
             if (process instanceof ManagedEngine managed) {
                 try {
                     EnginePosition position = managed.exactFileSnapshots().writeTo(destination.begin(), listener);
-                    return Optional.of(new Snapshot(position, ".files", warning));
-                } catch (EngineException e) {
+                    return Optional.of(new Snapshot(position, ".files", warning, List.of()));
+                } catch (IOException | EngineException e) {
+                    taskContext.report("copying rows"); // Throws if the backup was cancelled.
                     warning = Optional.of("It holds rows, which are slower to rebuild from, because " + e.getMessage());
                 }
             }
-            EnginePosition position = process.administer().snapshotSource().writeTo(destination.begin(), listener);
-            return Optional.of(new Snapshot(position, ".rows", warning));
+            Set<String> differences = new TreeSet<>();
+            var rows = new SqlSnapshotWriter(new SnapshotWriter(destination.begin()), listener, differences::add);
+            EnginePosition position = ((SqlSnapshotSource) process.administer().snapshotSource()).copyTo(rows);
+            return Optional.of(new Snapshot(position, ".rows", warning, List.copyOf(differences)));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -29,8 +29,9 @@ public interface BackupEngine {
      *
      * @param position the exact position of the dumped state
      * @param tables the checksums that a scratch engine must confirm after loading the dump; may be empty
+     * @param differences a description of each object that the backup does not reproduce exactly
      */
-    record Dump(EnginePosition position, List<TableChecksum> tables) {}
+    record Dump(EnginePosition position, List<TableChecksum> tables, List<String> differences) {}
 
     /**
      * A completed snapshot.
@@ -38,8 +39,9 @@ public interface BackupEngine {
      * @param position the exact position of the copied state
      * @param fileSuffix a dot and lower-case letters, which name the form of the snapshot
      * @param warning the reason why a slower form had to be used
+     * @param differences a description of each object that the backup does not reproduce exactly
      */
-    record Snapshot(EnginePosition position, String fileSuffix, Optional<String> warning) {}
+    record Snapshot(EnginePosition position, String fileSuffix, Optional<String> warning, List<String> differences) {}
 
     /** A server program that can run scratch engines. */
     @FunctionalInterface

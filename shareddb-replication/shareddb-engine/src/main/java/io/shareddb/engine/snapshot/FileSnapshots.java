@@ -11,9 +11,8 @@ import java.util.function.Consumer;
  */
 public interface FileSnapshots {
     /**
-     * Returns a source of snapshots of this engine, which must be a follower unless it is a {@link PhysicalReplica}.
-     * The engine may stop applying transactions while its files are copied on the local disk. The reported position
-     * may be earlier than the snapshot's actual position.
+     * Returns a source of snapshots of this engine, which must lead or follow. DDL may wait while the files are copied
+     * on the local disk. The reported position may be earlier than the snapshot's actual position.
      *
      * @see SnapshotFormat#FILES
      */

@@ -38,7 +38,7 @@ public final class FolderCopy {
          * @param copiedBytes the number of bytes copied so far
          * @param totalBytes the size of the source directory in bytes when the copy started
          */
-        void onProgress(long copiedBytes, long totalBytes);
+        void onProgress(long copiedBytes, long totalBytes) throws IOException;
     }
 
     /** Prepares a copy of the directory {@code source}, without reading it yet. */
@@ -68,7 +68,7 @@ public final class FolderCopy {
         return bytes[0];
     }
 
-    /** Copies the directory to {@code target}, which must not exist. The copy is not synced to disk. */
+    /** Copies the directory to {@code target}, which must lack the selected files. The copy is not synced. */
     public void copyTo(Path target, Progress progress) throws IOException {
         long totalBytes = totalBytes(source);
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
@@ -78,8 +78,15 @@ public final class FolderCopy {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
                     throws IOException {
-                Files.createDirectory(target.resolve(source.relativize(directory)));
+                Files.createDirectories(target.resolve(source.relativize(directory)));
                 return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                return filter.accept(source.relativize(file))
+                        ? super.visitFileFailed(file, failure)
+                        : FileVisitResult.CONTINUE;
             }
 
             @Override

@@ -67,6 +67,12 @@ final class Cell {
         remaining.clear();
     }
 
+    /** Returns whether {@code message} names an obstacle that this route cannot copy exactly. */
+    boolean needsRemedy(String message) {
+        return namedIn(message).stream()
+                .anyMatch(obstacle -> obstacle.refusedBy().contains(route));
+    }
+
     boolean expectsRefusal() {
         return remaining.stream().anyMatch(obstacle -> obstacle.refusedBy().contains(route));
     }

@@ -67,7 +67,9 @@ final class ClusterRoutes implements AutoCloseable {
     }
 
     void run(Cell cell) throws Exception {
-        if (canReplay && (cell.route() == Route.RESEED || cell.route() == Route.RESEED_FROM_LEADER)) {
+        if (canReplay
+                && List.of(Route.RESEED, Route.RESEED_FROM_LEADER, Route.RESEED_BY_ROWS)
+                        .contains(cell.route())) {
             dropHistory(cell);
         }
         cell.begin(database);
@@ -79,6 +81,16 @@ final class ClusterRoutes implements AutoCloseable {
             case RESTORE, RESTORE_OF_SQL, UPLOAD, ROLLBACK -> restore(cell);
             case REBUILD -> rebuild(cell, cluster.follower());
             case REBUILD_FROM_LEADER -> rebuild(cell, cluster.leader());
+            case RESEED_BY_ROWS -> {
+                Path link = MySqlCopies.preventFileCopies(cluster.leader());
+                reseed(cell);
+                Files.deleteIfExists(link);
+            }
+            case REBUILD_FROM_ROWS -> {
+                Path link = MySqlCopies.preventFileCopies(cluster.leader());
+                rebuild(cell, cluster.leader());
+                Files.delete(link);
+            }
             case IMPORT, UPGRADE -> throw new IllegalArgumentException("the family runs " + cell.route());
         }
         cell.end(database);
@@ -111,7 +123,7 @@ final class ClusterRoutes implements AutoCloseable {
 
     private void reseed(Cell cell) throws Exception {
         TestNode node = cluster.follower();
-        if (cell.route() == Route.RESEED_FROM_LEADER) {
+        if (cell.route() == Route.RESEED_FROM_LEADER || cell.route() == Route.RESEED_BY_ROWS) {
             cluster.nodes().stream()
                     .filter(other -> !other.equals(node) && !other.isLeader())
                     .forEach(TestNode::stop);
@@ -203,7 +215,7 @@ final class ClusterRoutes implements AutoCloseable {
         return overcome(cell, "/v1/backups", request);
     }
 
-    /** Repeats an operation until it is not refused, and returns its result. */
+    /** Repeats an operation until it is neither refused nor inexact, and returns its result. */
     private JsonNode overcome(Cell cell, String path, String request) throws Exception {
         BackupClient client = client();
         List<JsonNode> attempts = new ArrayList<>();
@@ -211,7 +223,12 @@ final class ClusterRoutes implements AutoCloseable {
             cluster.awaitApplied();
             JsonNode operation = client.awaitCompletion(client.api().send("POST", path, request));
             attempts.add(operation);
-            return refusalOf(operation);
+            return refusalOf(operation).or(() -> operation
+                    .at("/result/source/differences")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .filter(cell::needsRemedy)
+                    .reduce(String::concat));
         });
         return attempts.get(attempts.size() - 1).path("result");
     }

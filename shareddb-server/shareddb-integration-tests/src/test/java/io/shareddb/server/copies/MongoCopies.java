@@ -69,7 +69,12 @@ final class MongoCopies implements CopyFamily {
     /** A reseed needs two other voters, so the leader is never the only donor. */
     @Override
     public Set<Route> routes() {
-        return EnumSet.complementOf(EnumSet.of(Route.RESEED_BY_REPLAY, Route.RESTORE_OF_SQL, Route.RESEED_FROM_LEADER));
+        return EnumSet.complementOf(EnumSet.of(
+                Route.RESEED_BY_REPLAY,
+                Route.RESTORE_OF_SQL,
+                Route.RESEED_BY_ROWS,
+                Route.REBUILD_FROM_ROWS,
+                Route.RESEED_FROM_LEADER));
     }
 
     @Override

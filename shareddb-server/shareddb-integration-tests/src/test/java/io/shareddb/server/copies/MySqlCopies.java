@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
@@ -25,16 +26,15 @@ import java.util.Set;
 final class MySqlCopies implements CopyFamily {
     /** The routes that read rows instead of files. */
     private static final Set<Route> BY_ROWS = Set.of(
-            Route.RESEED_FROM_LEADER,
+            Route.RESEED_BY_ROWS,
             Route.RESTORE_OF_SQL,
             Route.UPLOAD,
             Route.ROLLBACK,
-            Route.REBUILD_FROM_LEADER,
+            Route.REBUILD_FROM_ROWS,
             Route.IMPORT);
 
     /** The routes that read rows from the engine on which a client wrote them. */
-    private static final Set<Route> FROM_LEADER =
-            Set.of(Route.RESEED_FROM_LEADER, Route.REBUILD_FROM_LEADER, Route.IMPORT);
+    private static final Set<Route> FROM_LEADER = Set.of(Route.RESEED_BY_ROWS, Route.REBUILD_FROM_ROWS, Route.IMPORT);
 
     private static final Obstacle PREPARED = new Obstacle(
             "undecided",
@@ -44,7 +44,9 @@ final class MySqlCopies implements CopyFamily {
                     Route.FAILOVER,
                     Route.RESEED_BY_REPLAY,
                     Route.RESEED,
+                    Route.RESEED_FROM_LEADER,
                     Route.REBUILD,
+                    Route.REBUILD_FROM_LEADER,
                     Route.UPGRADE)),
             """
             CREATE TABLE kept.payments (id INT PRIMARY KEY);
@@ -226,6 +228,16 @@ final class MySqlCopies implements CopyFamily {
             cluster.awaitHealthy();
             cell.compare(expected, database);
             cell.settle(database);
+        }
+    }
+
+    /** Imitates a MariaDB table outside the data directory, and returns its link. MySQL needs a MyISAM table. */
+    static Path preventFileCopies(TestNode node) throws Exception {
+        try (var engine = node.connectEngine();
+                var statement = engine.createStatement();
+                var row = statement.executeQuery("SELECT @@datadir")) {
+            assertThat(row.next()).isTrue();
+            return Files.createFile(Path.of(row.getString(1), "outside.isl"));
         }
     }
 

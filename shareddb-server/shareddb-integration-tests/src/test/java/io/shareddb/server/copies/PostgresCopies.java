@@ -75,7 +75,8 @@ final class PostgresCopies implements CopyFamily {
 
     @Override
     public Set<Route> routes() {
-        return EnumSet.complementOf(EnumSet.of(Route.RESEED_BY_REPLAY, Route.RESTORE_OF_SQL));
+        return EnumSet.complementOf(EnumSet.of(
+                Route.RESEED_BY_REPLAY, Route.RESTORE_OF_SQL, Route.RESEED_BY_ROWS, Route.REBUILD_FROM_ROWS));
     }
 
     @Override

@@ -8,8 +8,10 @@ enum Route {
     RESEED_BY_REPLAY,
     /** A reseed while all nodes run. It copies files, or uses the engine's own method. */
     RESEED,
-    /** A reseed while the leader is the only donor. MariaDB and MySQL then copy rows. */
+    /** A reseed while the leader is the only donor. */
     RESEED_FROM_LEADER,
+    /** A reseed from a leader of MariaDB or MySQL that cannot copy its files. */
+    RESEED_BY_ROWS,
     /** The restore of a follower's backup in the default format. */
     RESTORE,
     RESTORE_OF_SQL,
@@ -19,8 +21,10 @@ enum Route {
     ROLLBACK,
     /** A rebuild from a follower's backup and the log. */
     REBUILD,
-    /** A rebuild from the leader's backup and the log. That backup holds rows on MariaDB and MySQL. */
+    /** A rebuild from the leader's backup and the log. */
     REBUILD_FROM_LEADER,
+    /** A rebuild from the backup of a leader of MariaDB or MySQL that cannot copy its files. */
+    REBUILD_FROM_ROWS,
     IMPORT,
     UPGRADE
 }

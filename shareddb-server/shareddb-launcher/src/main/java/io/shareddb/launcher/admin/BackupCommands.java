@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -69,25 +70,35 @@ final class BackupCommands {
     static String summary(JsonNode overview) {
         JsonNode coverage = overview.path("coverage");
         JsonNode next = overview.at("/schedule/next");
+        Optional<JsonNode> newest = overview.path("items")
+                .valueStream()
+                .filter(item -> item.hasNonNull("seq"))
+                .findFirst();
         return (coverage.isObject()
                         ? "Point-in-time recovery is possible back to " + ValueFormats.time(coverage.path("from"))
                                 + " (transaction " + coverage.path("fromSeq").asText() + ")."
                         : "Point-in-time recovery is not available: it needs a backup within the transaction history.")
-                + overview.path("items")
-                        .valueStream()
-                        .filter(item -> item.hasNonNull("seq"))
-                        .findFirst()
-                        .map(last -> " Last backup: " + ValueFormats.time(last.path("at")) + ".")
+                + newest.map(last -> " Last backup: " + ValueFormats.time(last.path("at")) + ".")
                         .orElse(" No reachable node has a backup of this cluster.")
                 + (next.isTextual()
                         ? " Next backup: " + ValueFormats.time(next) + "."
-                        : " No backup is scheduled (BACKUP_AT is off).");
+                        : " No backup is scheduled (BACKUP_AT is off).")
+                + newest.map(BackupCommands::describeDifferences).orElse("");
+    }
+
+    private static String describeDifferences(JsonNode backup) {
+        return backup.at("/source/differences")
+                .valueStream()
+                .map(text -> "%n%s is not exact: %s."
+                        .formatted(backup.path("id").asText(), text.asText().replaceAll("\\p{Cc}", "?")))
+                .collect(Collectors.joining());
     }
 
     private static String verifiedMessage(JsonNode backup) {
         return (backup.path("id").asText() + " is verified. "
-                        + backup.at("/verification/reason").asText(""))
-                .strip();
+                                + backup.at("/verification/reason").asText(""))
+                        .strip()
+                + describeDifferences(backup);
     }
 
     @Command(name = "list", description = "List the backups on all nodes and in the bucket.")
@@ -142,7 +153,7 @@ final class BackupCommands {
         private String successMessage(JsonNode backup) {
             return backup.path("id").asText() + " contains the data up to transaction "
                     + backup.path("seq").asText() + ": " + ValueFormats.bytes(backup.path("bytes")) + " on "
-                    + ValueFormats.list(backup.path("locations"));
+                    + ValueFormats.list(backup.path("locations")) + describeDifferences(backup);
         }
     }
 

@@ -155,6 +155,7 @@ function BackupRow({ backup, reload }) {
   return html`<tr>
     <th scope="row" class="long-name">
       ${visible(name)}<small>by ${visible(createdBy)}, on ${locations.join(', ')}</small>
+      ${backup.source?.differences?.map((text) => html`<small key=${text}>Not exact: ${visible(text)}</small>`)}
     </th>
     <td><${Time} at=${at} /><small><${TimeAgo} at=${at} /></small></td>
     <td class="wide number"><${Seq} value=${seq} /></td>

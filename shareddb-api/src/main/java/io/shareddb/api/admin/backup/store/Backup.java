@@ -65,6 +65,7 @@ public record Backup(
      * @param mark the {@link LogMark} of the donor at the end of the backup; only a log with this mark may continue it
      * @param key the {@linkplain BackupCodec#keyId ID of the key} that encrypted the file
      * @param variant the engine's {@linkplain EngineKind#variant variant}, or null if it is unknown
+     * @param differences a description of each object that the backup does not reproduce exactly
      */
     public record Source(
             String cluster,
@@ -72,9 +73,11 @@ public record Backup(
             String position,
             String mark,
             String key,
-            @Nullable String variant) {
+            @Nullable String variant,
+            List<String> differences) {
         public Source {
             mark = LogMark.parse(mark).text();
+            differences = differences == null ? List.of() : List.copyOf(differences); // Older manifests lack them.
         }
     }
 

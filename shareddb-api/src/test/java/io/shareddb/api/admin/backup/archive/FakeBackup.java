@@ -38,7 +38,8 @@ record FakeBackup(Backup manifest, ByteArrayOutputStream file) {
                 state.position().text(),
                 node.history().committed().mark().text(),
                 codec.keyId(cluster),
-                "lower_case_table_names=0");
+                "lower_case_table_names=0",
+                List.of());
         return new FakeBackup(
                 new Backup(
                         id,

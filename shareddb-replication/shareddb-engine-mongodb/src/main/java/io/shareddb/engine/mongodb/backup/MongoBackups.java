@@ -100,7 +100,7 @@ public record MongoBackups(ManagedMongo engine, ReadableHistory history) impleme
         }
         DumpFile.writeEnd(out);
         out.flush();
-        return new Dump(position, tables);
+        return new Dump(position, tables, List.of());
     }
 
     /**

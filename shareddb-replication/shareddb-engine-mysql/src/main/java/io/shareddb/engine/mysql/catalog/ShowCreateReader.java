@@ -42,6 +42,15 @@ public final class ShowCreateReader {
      */
     public record Definition(String sql, String sqlMode, String charset, String collation, String timeZone) {}
 
+    /** Signals a table whose printed definition must not be executed. */
+    public static final class AmbiguousTableException extends EngineException {
+        private static final long serialVersionUID = 1;
+
+        AmbiguousTableException(String message) {
+            super(message);
+        }
+    }
+
     private ShowCreateReader() {}
 
     /**
@@ -112,8 +121,8 @@ public final class ShowCreateReader {
         if (INTRODUCED.matcher(sql).results().anyMatch(found -> found.group(1) != null)
                 && !sql.substring(0, sql.lastIndexOf("\n)")).lines().skip(1).allMatch(ShowCreateReader::isOneClause)
                 && session.value("SELECT 0 /*M! + 1 */").equals("1")) {
-            throw new EngineException("cannot copy the table " + quotedTable + ": the engine prints its literals"
-                    + " ambiguously. Define it without character set introducers");
+            throw new AmbiguousTableException("cannot copy the definition of " + quotedTable
+                    + ": the engine prints its literals" + " ambiguously. Define it without character set introducers");
         }
         return sql;
     }
@@ -148,7 +157,7 @@ public final class ShowCreateReader {
                                 + anyForm(key.parentColumns()) + "\\)")
                         .matcher(sql);
                 if (clause.results().count() != 1) {
-                    throw new EngineException(
+                    throw new AmbiguousTableException(
                             "cannot read a foreign key of " + quotedTable + "; remove the backticks from its names");
                 }
                 sql = clause.replaceFirst(found -> Matcher.quoteReplacement(

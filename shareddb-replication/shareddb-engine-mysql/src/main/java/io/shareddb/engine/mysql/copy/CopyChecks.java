@@ -12,9 +12,10 @@ import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Refuses a copy of rows that would differ from its source. Stateless. */
+/** Finds the objects that a copy of rows would change. A backup names them, and other copies fail. Stateless. */
 public final class CopyChecks {
     // With these words in its comment, a column's values may change in a copy.
     public static final String JSON_AS_TEXT = "copy as text";
@@ -36,8 +37,14 @@ public final class CopyChecks {
 
     private CopyChecks() {}
 
+    /** Fails a copy that must be exact. */
+    public static void refuse(String difference) {
+        throw new EngineException(difference);
+    }
+
     /** Starts a read while no XA transaction is prepared. Its rows would be neither in the copy nor after it. */
-    public static void startBetweenXaTransactions(AdminSession admin, ReadStart start) throws IOException {
+    public static void startBetweenXaTransactions(AdminSession admin, Consumer<String> differences, ReadStart start)
+            throws IOException {
         String id = "";
         for (int i = 0; i < XA_ATTEMPTS; i++) {
             Optional<String> prepared = preparedXa(admin);
@@ -47,19 +54,24 @@ public final class CopyChecks {
             id = prepared.orElse(id);
             LockSupport.parkNanos(XA_PAUSE_NANOS);
         }
-        throw new EngineException("the XA transaction '" + id + "' is prepared. Run XA COMMIT or XA ROLLBACK first");
+        differences.accept("the XA transaction '" + id + "' is prepared, so a copy lacks its rows."
+                + " Run XA COMMIT or XA ROLLBACK first");
+        start.attempt();
     }
 
-    /** Returns the printable ID of any prepared XA transaction. */
+    /** Returns the printable IDs of the prepared XA transactions. */
     public static Optional<String> preparedXa(AdminSession admin) {
-        return admin.row("XA RECOVER").map(row -> AdminSession.text(row, "data").replaceAll("\\P{Print}", "?"));
+        return admin.rows("XA RECOVER").stream()
+                .map(row -> AdminSession.text(row, "data").replaceAll("\\P{Print}", "?"))
+                .reduce((ids, id) -> ids + "', '" + id);
     }
 
     /**
-     * Fails if a copy would change a value that {@code reader} sees. MySQL exports JSON only as text, and no engine
-     * accepts a value for a generated column.
+     * Reports each column in which a copy would change a value that {@code reader} sees. MySQL exports JSON only as
+     * text, and no engine accepts a value for a generated column.
      */
-    public static void checkValues(BulkConnection reader, TableName table) throws IOException {
+    public static void checkValues(BulkConnection reader, TableName table, Consumer<String> differences)
+            throws IOException {
         if (!table.isBaseTable() || !table.storesRows()) {
             return;
         }
@@ -68,33 +80,36 @@ public final class CopyChecks {
             if (column.extra().contains("STORED")
                     && !column.isPeriod()
                     && !column.comment().contains(RECOMPUTE)) {
-                checkStored(reader, table, name);
+                checkStored(reader, table, name, differences);
             } else if (column.dataType().equals("json")
                     && !column.isGenerated()
                     && !column.comment().contains(JSON_AS_TEXT)) {
-                checkJson(reader, table, name);
+                checkJson(reader, table, name, differences);
             }
         }
     }
 
-    private static void checkJson(BulkConnection reader, TableName table, String name) throws IOException {
+    private static void checkJson(BulkConnection reader, TableName table, String name, Consumer<String> differences)
+            throws IOException {
         String copied = "CAST(CAST(" + name + " AS CHAR CHARSET utf8mb4) AS JSON)";
         String changes = name + " <> " + copied + " OR " + differ(name, copied);
         String sql = "SELECT 1 FROM " + table.quoted() + " WHERE " + changes + " LIMIT 1";
         if (!reader.rows(sql).isEmpty()) {
-            throw new EngineException("cannot copy the JSON column " + table.quoted() + "." + name
+            differences.accept("cannot copy the JSON column " + table.quoted() + "." + name
                     + " exactly: it contains a date, time, decimal or binary value that JSON text cannot"
                     + " express. Store such values as strings, or add '" + JSON_AS_TEXT
                     + "' to the column's comment to let copies convert them");
         }
     }
 
-    private static void checkStored(BulkConnection reader, TableName table, String name) throws IOException {
+    private static void checkStored(BulkConnection reader, TableName table, String name, Consumer<String> differences)
+            throws IOException {
         String ddl = ShowCreateReader.table(reader, table);
         String computed = new TableDefinition(table.database(), table.name(), ddl).storedExpression(name);
         if (UNSAFE.matcher(computed.replaceAll(INERT, "x")).find()) {
-            throw new EngineException("cannot copy the generated column " + table.quoted() + "." + name
+            differences.accept("cannot copy the generated column " + table.quoted() + "." + name
                     + ": the engine prints its expression ambiguously. Define it without character set introducers");
+            return;
         }
         // The recursive part converts each result to the column's type, as an INSERT does.
         String sql = """
@@ -104,7 +119,7 @@ public final class CopyChecks {
                 SELECT 1 FROM shareddb WHERE %5$s LIMIT 1""".formatted(
                         table.quoted(), name, computed, differ(name, computed), differ("shareddb_old", "shareddb_new"));
         if (!reader.rows(sql).isEmpty()) {
-            throw new EngineException("cannot copy the generated column " + table.quoted() + "." + name
+            differences.accept("cannot copy the generated column " + table.quoted() + "." + name
                     + " exactly: its values depend on the session that wrote them, for example on its time zone."
                     + " Make it an ordinary column, or add '" + RECOMPUTE + "' to its comment");
         }

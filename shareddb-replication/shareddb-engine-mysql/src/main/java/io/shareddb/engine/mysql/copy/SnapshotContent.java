@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
 import io.shareddb.engine.mysql.catalog.ExactColumns;
+import io.shareddb.engine.mysql.catalog.Placeholders;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.catalog.TableName;
@@ -16,6 +17,7 @@ import io.shareddb.log.position.EnginePosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Reads the objects that all flavors copy in the same way: databases, sequences, tables, views and triggers. The
@@ -23,6 +25,8 @@ import java.util.Map;
  */
 public final class SnapshotContent {
     private final AdminSession session;
+    private final SnapshotSink target;
+    private final List<SnapshotFrame> placeholders = new ArrayList<>();
     private final Catalog<RuntimeException> catalog;
     private final List<String> databases;
     private final List<TableName> tables = new ArrayList<>();
@@ -31,12 +35,15 @@ public final class SnapshotContent {
     /** Lists the databases, tables, views and sequences. The caller keeps ownership of {@code session}. */
     public SnapshotContent(AdminSession session, SnapshotSink target) {
         this.session = session;
+        this.target = target;
         this.catalog = Catalog.of(session);
         this.databases = catalog.databases();
         for (TableName table : catalog.tables()) {
             boolean broken = table.isView() && ShowCreateReader.isBroken(session, table);
             if (broken && catalog.hasTable(table.database(), table.name())) { // DDL may just have dropped it.
-                target.reportBrokenView(table);
+                target.reportDifference("cannot copy the broken view " + table.quoted() + ". Repair or drop it");
+                placeholders.add(SqlSnapshotWriter.plainFrame(
+                        Kind.VIEW, table.quoted(), table.database(), Placeholders.view(table)));
             } else {
                 tables.add(table);
             }
@@ -73,8 +80,14 @@ public final class SnapshotContent {
         for (TableName table : tables) {
             if (table.isBaseTable()) {
                 String name = table.quoted();
-                String printed =
-                        ShowCreateReader.definition(session, "TABLE", name).sql();
+                String printed;
+                try {
+                    printed =
+                            ShowCreateReader.definition(session, "TABLE", name).sql();
+                } catch (ShowCreateReader.AmbiguousTableException e) {
+                    target.reportDifference(String.valueOf(e.getMessage()));
+                    printed = Placeholders.table(session, table);
+                }
                 frames.add(SqlSnapshotWriter.plainFrame(
                         Kind.TABLE, name, table.database(), ExactColumns.correct(session, name, printed)));
             }
@@ -84,10 +97,10 @@ public final class SnapshotContent {
 
     /** Returns a {@code CREATE VIEW} frame for each view. */
     public List<SnapshotFrame> viewFrames() {
-        return tables.stream()
+        Stream<SnapshotFrame> views = tables.stream()
                 .filter(TableName::isView)
-                .map(view -> readFrame(Kind.VIEW, view.quoted(), view.database()))
-                .toList();
+                .map(view -> readFrame(Kind.VIEW, view.quoted(), view.database()));
+        return Stream.concat(placeholders.stream(), views).toList();
     }
 
     /** Returns a {@code CREATE TRIGGER} frame for each trigger, in firing order. */

@@ -1,7 +1,5 @@
 package io.shareddb.engine.mysql.copy;
 
-import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import java.io.IOException;
@@ -21,9 +19,9 @@ public interface SnapshotSink {
     /** Reads the rows of one table. Several threads call this method concurrently. */
     void copyRows(BulkConnection connection, TableCopy table) throws IOException;
 
-    /** Fails by default: no engine can create such a view, and a later statement in the log may need it. */
-    default void reportBrokenView(TableName view) {
-        throw new EngineException("cannot copy the broken view " + view.quoted() + ". Repair or drop it");
+    /** Receives a description of an object that the copy cannot reproduce, on any thread. Fails by default. */
+    default void reportDifference(String difference) {
+        CopyChecks.refuse(difference);
     }
 
     /** Completes the snapshot. */

@@ -15,6 +15,6 @@ public interface SqlSnapshotSource extends SnapshotSource {
 
     @Override
     default EnginePosition writeTo(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException {
-        return copyTo(new SqlSnapshotWriter(new SnapshotWriter(out), progress));
+        return copyTo(new SqlSnapshotWriter(new SnapshotWriter(out), progress, CopyChecks::refuse));
     }
 }

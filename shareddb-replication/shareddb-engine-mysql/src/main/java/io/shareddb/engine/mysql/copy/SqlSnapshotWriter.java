@@ -22,12 +22,19 @@ import java.util.function.Consumer;
 public final class SqlSnapshotWriter implements SnapshotSink {
     private final SnapshotWriter writer;
     private final Consumer<SnapshotProgress> progress;
+    private final Consumer<String> differences;
     private final ProgressMeter meter = new ProgressMeter();
     private final AtomicInteger tableCount = new AtomicInteger();
 
-    public SqlSnapshotWriter(SnapshotWriter writer, Consumer<SnapshotProgress> progress) {
+    public SqlSnapshotWriter(SnapshotWriter writer, Consumer<SnapshotProgress> progress, Consumer<String> differences) {
         this.writer = writer;
         this.progress = progress;
+        this.differences = differences;
+    }
+
+    @Override
+    public synchronized void reportDifference(String difference) {
+        differences.accept(difference);
     }
 
     @Override

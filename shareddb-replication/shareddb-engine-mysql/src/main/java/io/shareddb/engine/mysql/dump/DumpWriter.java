@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.DoubleConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,7 @@ public final class DumpWriter implements SnapshotSink {
     private final List<TableChecksum> tables = new ArrayList<>();
     private final List<SchemaObject> objectsAfterRows = new ArrayList<>();
 
+    private final Set<String> differences = new TreeSet<>();
     private OutputStream out = OutputStream.nullOutputStream();
     private ScriptWriter script = new ScriptWriter(out);
     private long estimatedBytes;
@@ -68,7 +70,7 @@ public final class DumpWriter implements SnapshotSink {
         }
         DumpWriter writer = new DumpWriter(engine.access(), destination, taskContext, progress);
         EnginePosition position = source.copyTo(writer);
-        return new Dump(position, List.copyOf(writer.tables));
+        return new Dump(position, List.copyOf(writer.tables), List.copyOf(writer.differences));
     }
 
     @Override
@@ -78,7 +80,7 @@ public final class DumpWriter implements SnapshotSink {
         estimatedBytes = header.estimatedBytes();
         writeComment("Shared DB dump of engine " + header.engineVersion() + " at position " + header.position());
         script.writeStatement("SET foreign_key_checks=0");
-        Schema schema = Schema.read(engine.administration(), database -> true);
+        Schema schema = Schema.readForBackup(engine.administration());
         Set<String> enabled;
         try (AdminSession session = AdminSession.open(engine.administration())) {
             enabled = EventStates.enabledOnLeader(session);
@@ -120,8 +122,8 @@ public final class DumpWriter implements SnapshotSink {
     }
 
     @Override
-    public void reportBrokenView(TableName view) {
-        log.warn("the dump has only a placeholder for the broken view {}", view.quoted());
+    public synchronized void reportDifference(String difference) {
+        differences.add(difference);
     }
 
     @Override
@@ -147,6 +149,7 @@ public final class DumpWriter implements SnapshotSink {
     @Override
     public synchronized void restart(String reason) {
         tables.clear();
+        differences.clear();
         objectsAfterRows.clear();
         writtenBytes = 0;
     }

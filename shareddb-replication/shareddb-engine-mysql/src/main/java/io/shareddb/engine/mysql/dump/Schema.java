@@ -5,6 +5,7 @@ import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
 import io.shareddb.engine.mysql.catalog.ExactColumns;
+import io.shareddb.engine.mysql.catalog.Placeholders;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.catalog.TableName;
@@ -58,7 +59,16 @@ public final class Schema {
     private final Map<String, SchemaObject> printedTables = new HashMap<>(); // Comparable without a table lock.
     private final Map<String, SequenceValue> sequences = new HashMap<>();
 
-    private Schema() {}
+    private final boolean forBackup;
+
+    private Schema(boolean forBackup) {
+        this.forBackup = forBackup;
+    }
+
+    /** Reads all databases, with a placeholder for each table that the engine prints ambiguously. Blocks. */
+    public static Schema readForBackup(DataSource engine) {
+        return read(new Schema(true), engine, database -> true, table -> true);
+    }
 
     /** Reads the databases that {@code databaseFilter} accepts. Blocks. */
     public static Schema read(DataSource engine, Predicate<String> databaseFilter) {
@@ -67,9 +77,13 @@ public final class Schema {
 
     /** Reads only those tables, views and sequences of the databases that {@code tableFilter} accepts. */
     public static Schema read(DataSource engine, Predicate<String> databaseFilter, Predicate<TableName> tableFilter) {
+        return read(new Schema(false), engine, databaseFilter, tableFilter);
+    }
+
+    private static Schema read(
+            Schema schema, DataSource engine, Predicate<String> databaseFilter, Predicate<TableName> tableFilter) {
         try (AdminSession session = AdminSession.open(engine)) {
             prepare(session);
-            Schema schema = new Schema();
             Catalog<RuntimeException> catalog = Catalog.of(session);
             List<String> databases =
                     catalog.databases().stream().filter(databaseFilter).toList();
@@ -173,7 +187,7 @@ public final class Schema {
                 }
                 case "SEQUENCE" -> addSequence(session, readObject(session, Kind.SEQUENCE, table));
                 default -> {
-                    SchemaObject object = readObject(session, Kind.TABLE, table);
+                    SchemaObject object = readTable(session, table);
                     printedTables.put(object.id(), object);
                     add(object.withSql(ExactColumns.correct(session, table.quoted(), object.sql())));
                     tables.put(object.id(), TableCopy.of(session, table, sizes, ""));
@@ -196,11 +210,23 @@ public final class Schema {
         }
     }
 
+    private SchemaObject readTable(AdminSession session, TableName table) {
+        try {
+            return readObject(session, Kind.TABLE, table);
+        } catch (ShowCreateReader.AmbiguousTableException e) {
+            if (!forBackup) {
+                throw e;
+            }
+            String sql = Placeholders.table(session, table);
+            return new SchemaObject(Kind.TABLE, table.database(), table.name(), table.name(), SETTINGS, sql);
+        }
+    }
+
     private static SchemaObject readView(AdminSession session, TableName view) {
         if (ShowCreateReader.isBroken(session, view)) {
-            String placeholder = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
-                    + SchemaObject.INVALID_VIEW;
-            return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, placeholder);
+
+            return new SchemaObject(
+                    Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, Placeholders.view(view));
         }
         return readObject(session, Kind.VIEW, view);
     }

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.dump;
 
+import io.shareddb.engine.mysql.catalog.Placeholders;
 import io.shareddb.engine.mysql.catalog.TableDefinition;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.math.BigInteger;
@@ -17,8 +18,6 @@ import java.util.regex.Pattern;
  * @param sql the statement that creates the object in the default database
  */
 public record SchemaObject(Kind kind, String database, String name, String table, String settings, String sql) {
-    /** Replaces the query of a view that cannot be created because it refers to a missing object. */
-    static final String INVALID_VIEW = "shareddb_invalid_view";
 
     private static final Pattern AUTO_INCREMENT_OPTION =
             Pattern.compile("(?m)^(\\) ENGINE=\\w+) AUTO_INCREMENT=(\\d+)");
@@ -82,7 +81,7 @@ public record SchemaObject(Kind kind, String database, String name, String table
     }
 
     public boolean isInvalidView() {
-        return kind == Kind.VIEW && sql.matches("(?is).*` AS SELECT 1 AS `?" + INVALID_VIEW + "`?");
+        return kind == Kind.VIEW && sql.matches("(?is).*` AS SELECT 1 AS `?" + Placeholders.INVALID_VIEW + "`?");
     }
 
     /**

@@ -20,8 +20,7 @@ public interface DataDirectoryCopier {
     void check(EngineAccess access);
 
     /**
-     * Copies the files and blocks until the copy is complete. The engine keeps serving reads, but may be unable to
-     * apply transactions meanwhile.
+     * Copies the files and blocks until the copy is complete. DDL may have to wait meanwhile.
      *
      * @param data the engine's data directory
      * @param target a directory that does not exist yet, in an existing parent; afterwards, an engine with the same
@@ -33,6 +32,6 @@ public interface DataDirectoryCopier {
     EnginePosition copy(EngineAccess access, Path data, Path target, Consumer<SnapshotProgress> progress)
             throws IOException;
 
-    /** Returns whether a copy is at exactly the position that {@link #copy} returns. */
-    boolean isExact();
+    /** Returns whether an engine must recover a copy, and assume its position, before the copy is used. */
+    boolean needsRecovery();
 }

@@ -16,8 +16,7 @@ public interface MySqlAdministration extends RelayEngine {
     long prepareForDdl(long lastChange);
 
     /**
-     * Sets the position of the dump that was loaded into an engine without a binlog. Call this method before
-     * {@link #follow}.
+     * Advances an engine to the position of a copy that does not record it. Call this method before {@link #follow}.
      */
-    default void assumePosition(EnginePosition position) {}
+    void assumePosition(EnginePosition position);
 }

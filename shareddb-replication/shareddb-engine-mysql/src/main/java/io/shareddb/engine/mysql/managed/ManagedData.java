@@ -101,7 +101,7 @@ final class ManagedData {
 
     /** Deletes the server's UUID and binlog, which two engines must not share. */
     void deleteIdentity() throws IOException {
-        try (var files = Files.newDirectoryStream(path, "{auto.cnf,binlog.index,binlog.[0-9]*}")) {
+        try (var files = Files.newDirectoryStream(path, "{auto.cnf,binlog.index,binlog.state,binlog.[0-9]*}")) {
             for (Path file : files) {
                 Files.delete(file);
             }

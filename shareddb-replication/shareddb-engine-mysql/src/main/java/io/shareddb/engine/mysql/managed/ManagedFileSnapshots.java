@@ -9,6 +9,7 @@ import io.shareddb.engine.snapshot.FilesReader;
 import io.shareddb.engine.snapshot.FilesWriter;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FolderCopy;
 import io.shareddb.log.io.Folders;
 import io.shareddb.log.position.EnginePosition;
@@ -21,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -105,10 +108,10 @@ final class ManagedFileSnapshots implements FileSnapshots {
             requireFreeSpace(FolderCopy.totalBytes(data));
             Folders.delete(outgoing);
             FilesWriter writer = new FilesWriter(out);
-            EnginePosition position =
-                    flavor.dataDirectoryCopier().copy(engine, data, outgoing, new StagingReporter(writer, progress));
-            if (exact && !flavor.dataDirectoryCopier().isExact()) {
-                position = SnapshotFiles.recover(outgoing, config.temporaryIn(recovery));
+            StagingReporter reporter = new StagingReporter(writer, progress);
+            EnginePosition position = flavor.dataDirectoryCopier().copy(engine, data, outgoing, reporter);
+            if (exact || flavor.dataDirectoryCopier().needsRecovery()) {
+                position = recover(position, reporter);
             }
             FilesHeader header = header(position);
             writer.writeFiles(
@@ -129,6 +132,23 @@ final class ManagedFileSnapshots implements FileSnapshots {
             } finally {
                 sendLock.unlock();
             }
+        }
+    }
+
+    /** Recovers the staged copy. Another thread reports meanwhile, because a receiver gives up on a silent donor. */
+    private EnginePosition recover(EnginePosition reached, StagingReporter reporter)
+            throws IOException, InterruptedException {
+        var timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("copy-recovery"));
+        try {
+            var unused = timer.scheduleWithFixedDelay(
+                    () -> reporter.accept(new SnapshotProgress("recovering the copy", 99, 0, 0)),
+                    1,
+                    1,
+                    TimeUnit.SECONDS);
+            return SnapshotFiles.recover(outgoing, reached, config.temporaryIn(recovery));
+        } finally {
+            timer.shutdown();
+            timer.awaitTermination(1, TimeUnit.DAYS); // The writer is not thread-safe.
         }
     }
 
@@ -201,7 +221,7 @@ final class ManagedFileSnapshots implements FileSnapshots {
     }
 
     /** Sends progress reports to the receiver while the files are being staged. */
-    private static final class StagingReporter implements Consumer<SnapshotProgress> {
+    private final class StagingReporter implements Consumer<SnapshotProgress> {
         private final FilesWriter writer;
         private final Consumer<SnapshotProgress> progress;
         private long lastReportNanos = System.nanoTime();
@@ -218,6 +238,7 @@ final class ManagedFileSnapshots implements FileSnapshots {
             if (now - lastReportNanos > REPORT_INTERVAL_NANOS) {
                 lastReportNanos = now;
                 try {
+                    requireFreeSpace(0); // The data and the copy grow while clients write.
                     writer.writePreparing(update.percent());
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);

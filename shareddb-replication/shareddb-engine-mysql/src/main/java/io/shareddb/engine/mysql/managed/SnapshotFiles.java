@@ -78,14 +78,19 @@ public final class SnapshotFiles {
     /**
      * Lets an engine recover a copy of the data directory, and returns the position of that copy.
      *
+     * @param reached the position that the copier has returned
      * @param config the configuration of a temporary engine, in a directory that does not exist yet
      */
-    static EnginePosition recover(Path copy, ManagedEngineConfig config) throws IOException, InterruptedException {
+    static EnginePosition recover(Path copy, EnginePosition reached, ManagedEngineConfig config)
+            throws IOException, InterruptedException {
         ManagedData data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
         ManagedData.createDirectory(config.directory());
         data.replaceWith(copy);
         try (ManagedEngine engine = new ManagedEngine(config)) {
             engine.start();
+            if (engine.flavor().dataDirectoryCopier().needsRecovery()) {
+                engine.administer().assumePosition(reached);
+            }
             EnginePosition position = engine.administer().state().applied();
             engine.stopCleanly();
             data.deleteIdentity();

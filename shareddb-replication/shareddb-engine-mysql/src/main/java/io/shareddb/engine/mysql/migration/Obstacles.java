@@ -182,7 +182,7 @@ final class Obstacles {
             TableName table = schema.tableCopy(object).table();
             try {
                 snapshot.scan(table, () -> {
-                    CopyChecks.checkValues(snapshot.connection, table);
+                    CopyChecks.checkValues(snapshot.connection, table, CopyChecks::refuse);
                     return table;
                 });
             } catch (EngineException e) {

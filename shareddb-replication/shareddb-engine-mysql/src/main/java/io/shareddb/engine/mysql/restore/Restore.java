@@ -63,7 +63,8 @@ final class Restore implements RestoreEngine.Plan {
             try (BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
                     RowPatch patch = new RowPatch(taskContext, true)) {
                 try (AdminSession admin = AdminSession.open(target.engine().administration())) {
-                    CopyChecks.startBetweenXaTransactions(admin, () -> true); // Its locks would outlast the fence.
+                    // The locks of a prepared transaction would outlast the fence.
+                    CopyChecks.startBetweenXaTransactions(admin, CopyChecks::refuse, () -> true);
                 }
                 RestoreDiff diff = validate(compareSchemas());
                 if (!diff.changesOnlyRows()) {

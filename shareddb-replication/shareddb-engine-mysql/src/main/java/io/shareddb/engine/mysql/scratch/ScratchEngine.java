@@ -226,7 +226,7 @@ public final class ScratchEngine implements AutoCloseable {
 
     /** Computes the checksums of all tables by reading every row. */
     List<TableChecksum> checksums(TaskContext taskContext) throws IOException {
-        Schema schema = Schema.read(access().administration(), database -> true);
+        Schema schema = Schema.readForBackup(access().administration());
         List<TableChecksum> checksums = new ArrayList<>();
         try (BulkConnection connection = RowScan.prepare(BulkConnection.open(access()))) {
             for (SchemaObject table : schema.objects(SchemaObject.Kind.TABLE)) {

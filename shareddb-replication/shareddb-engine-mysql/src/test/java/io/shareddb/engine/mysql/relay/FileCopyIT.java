@@ -5,16 +5,18 @@ import static io.shareddb.engine.mysql.relay.ReplicationFixture.checksums;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.testing.Depth;
 import io.shareddb.testing.Tags;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,13 +24,16 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests file snapshots of a follower that are taken while clients write, and the catch-up from the log afterwards. */
+/** Tests file snapshots that are taken while clients write, and the catch-up from the log afterwards. */
 @Tag(Tags.CI)
 @Tag(Tags.COPIES)
 class FileCopyIT {
@@ -56,8 +61,9 @@ class FileCopyIT {
             createSchema(leader);
             target.execute(
                     EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE leftover");
-            for (int round = 0; round < 2; round++) { // the second round overwrites the first snapshot
-                Path snapshot = snapshotWhileClientsWrite(leader, follower, directory.resolve("copy" + round));
+            for (int round = 0; round < Depth.rounds("shareddb.copy.rounds", 2, 10); round++) {
+                TestEngine donor = round % 2 == 0 ? leader : follower;
+                Path snapshot = snapshotWhileClientsWrite(leader, donor, directory.resolve("copy"));
                 EnginePosition position = load(target, snapshot);
                 assertThat(position).isNotEqualTo(fixture.history.committed().position());
                 assertThat(target.administration().state().readOnly()).isTrue();
@@ -78,10 +84,6 @@ class FileCopyIT {
             TestEngine follower = fixture.follower();
             run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY)");
             fixture.awaitApplied(follower);
-            assertThatThrownBy(() -> writeSnapshot(leader, directory.resolve("none")))
-                    .isInstanceOf(EngineException.class)
-                    .hasMessageContaining("follower's engine");
-            assertThat(directory.resolve("none")).isEmptyFile();
 
             Path snapshot = directory.resolve("copy");
             writeSnapshot(follower, snapshot);
@@ -105,6 +107,105 @@ class FileCopyIT {
         }
     }
 
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.NIGHTLY)
+    void leaderKeepsCommittingWhileItsRedoLogWrapsAround() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            Connection open = leader.connectAsClient();
+            fixture.resources.add(open);
+            createSchema(leader);
+            leader.execute("SET GLOBAL innodb_log_file_size = 16 << 20");
+            run(leader, "CREATE TABLE shop.big (id SERIAL, b LONGBLOB)");
+            run(open, "BEGIN", "INSERT INTO shop.big (b) VALUES ('uncommitted')");
+            AtomicInteger writes = new AtomicInteger();
+            Path snapshot = copyWhile(leader, () -> {
+                if (writes.incrementAndGet() <= 10) {
+                    run(leader, "INSERT INTO shop.big (b) VALUES (REPEAT(UUID(), 110000))", "DO SLEEP(0.1)");
+                }
+            });
+            run(open, "COMMIT");
+            assertThat(writes).hasValueGreaterThan(10);
+
+            TestEngine target = fixture.engine(directory.resolve("c"));
+            assertThat(load(target, snapshot))
+                    .isEqualTo(target.administration().state().applied());
+            assertThat(target.queryValue("SELECT COUNT(*) FROM shop.big")).isEqualTo("10");
+            fixture.follow(target, fixture.relay());
+            fixture.awaitApplied(target);
+            assertThat(checksums(target)).isEqualTo(checksums(leader));
+
+            assertThatThrownBy(() -> copyWhile(leader, () -> run(leader, "UPDATE shop.big SET b = REVERSE(b)")))
+                    .hasMessageContaining("overwrote its redo log");
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.NIGHTLY)
+    void copyOfALeaderGivesWayToWaitingDdl() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            FutureTask<Boolean> ddl = new FutureTask<>(() -> {
+                run(leader, "CREATE DATABASE shop");
+                return true;
+            });
+            assertThatThrownBy(() -> copyWhile(leader, () -> {
+                        new Thread(ddl).start();
+                        leader.execute("DO SLEEP(1)"); // A slow disk.
+                    }))
+                    .hasMessageContaining("gave way");
+            assertThat(ddl.get()).isTrue();
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.NIGHTLY)
+    void tornPageIsRepairedOrFailsTheCopy() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.t (id SERIAL)");
+            run(leader, "FLUSH LOCAL TABLES shop.t FOR EXPORT");
+            run(leader, "INSERT INTO shop.t VALUES (1)");
+            Path staged = directory.resolve("a/outgoing/shop/t.ibd");
+            AtomicBoolean torn = new AtomicBoolean();
+            Throwable failure = catchThrowable(() -> copyWhile(leader, () -> {
+                if (Files.exists(staged)) {
+                    try (RandomAccessFile file = new RandomAccessFile(staged.toFile(), "rw")) {
+                        file.seek(3 * 16384 + 8192);
+                        file.writeLong(-1);
+                        torn.set(true);
+                    }
+                } else {
+                    leader.execute("DO SLEEP(0.1)"); // The copier then reports after each file.
+                }
+            }));
+            assertThat(torn).isTrue();
+            if (failure == null) {
+                TestEngine target = fixture.engine(directory.resolve("c"));
+                load(target, directory.resolve("copy"));
+                assertThat(target.queryValue("SELECT id FROM shop.t")).isEqualTo("1");
+            } else {
+                assertThat(failure).hasMessageContaining("exited during startup");
+            }
+        }
+    }
+
+    /** Runs {@code step} whenever the copier reports its progress. */
+    private Path copyWhile(TestEngine donor, Executable step) throws Exception {
+        Path snapshot = directory.resolve("copy");
+        try (OutputStream out = Files.newOutputStream(snapshot)) {
+            donor.process().fileSnapshots().orElseThrow().source().writeTo(out, progress -> {
+                if (progress.phase().equals("copying files")) {
+                    Assertions.assertDoesNotThrow(step);
+                }
+            });
+        }
+        return snapshot;
+    }
+
     private static void createSchema(TestEngine leader) throws SQLException {
         run(
                 leader,
@@ -122,15 +223,14 @@ class FileCopyIT {
                 "GRANT SELECT ON shop.* TO clerk@'%'");
     }
 
-    private static Path snapshotWhileClientsWrite(TestEngine leader, TestEngine follower, Path snapshot)
-            throws Exception {
+    private static Path snapshotWhileClientsWrite(TestEngine leader, TestEngine donor, Path snapshot) throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicInteger written = new AtomicInteger();
         CompletableFuture<Void> writer = CompletableFuture.runAsync(
                 () -> runWorkload(leader, stop, written), command -> new Thread(command).start());
         try {
             await("writes", () -> written.get() > 20 || writer.isDone());
-            writeSnapshot(follower, snapshot);
+            writeSnapshot(donor, snapshot);
             int writtenAtSnapshot = written.get();
             await("more writes", () -> written.get() > writtenAtSnapshot + 20 || writer.isDone());
         } finally {

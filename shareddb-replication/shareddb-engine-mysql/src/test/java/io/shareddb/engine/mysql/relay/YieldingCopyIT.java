@@ -10,6 +10,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.ReadEviction;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.copy.SnapshotSink;
 import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
 import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
@@ -83,8 +84,7 @@ class YieldingCopyIT {
     @Tag(Tags.MARIADB)
     @Tag(Tags.NIGHTLY)
     void fileCopyGivesWayOnlyToAnElection() throws Exception {
-        String flushing = "SELECT @@innodb_max_dirty_pages_pct";
-        String before = follower.queryValue(flushing);
+
         AtomicBoolean interrupted = new AtomicBoolean();
         assertThatThrownBy(() -> follower.process()
                         .fileSnapshots()
@@ -93,13 +93,14 @@ class YieldingCopyIT {
                         .writeTo(OutputStream.nullOutputStream(), progress -> {
                             if (progress.phase().contains("copying files") && !interrupted.getAndSet(true)) {
                                 write("INSERT INTO shop.t VALUES (3)");
+                                fixture.awaitApplied(follower);
+                                write("ALTER TABLE shop.t ADD c INT");
                                 assertStaysBlocked();
                                 evictUntilApplied(ReadEviction.ALL);
                             }
                         }))
                 .isInstanceOf(EngineException.class);
         assertThat(interrupted).isTrue();
-        assertThat(follower.queryValue(flushing)).isEqualTo(before);
     }
 
     private void write(String sql) {
@@ -130,7 +131,7 @@ class YieldingCopyIT {
         private int attempt;
 
         InterruptedSink(OutputStream out) throws IOException {
-            target = new SqlSnapshotWriter(new SnapshotWriter(out), progress -> {});
+            target = new SqlSnapshotWriter(new SnapshotWriter(out), progress -> {}, CopyChecks::refuse);
         }
 
         private void alter() {

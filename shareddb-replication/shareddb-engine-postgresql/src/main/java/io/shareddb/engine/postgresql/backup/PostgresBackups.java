@@ -32,7 +32,7 @@ public record PostgresBackups(EngineConfig config, Programs programs, Supplier<E
             progress.accept(percent);
             taskContext.report("Copying the data files");
         });
-        return new Dump(position, List.of());
+        return new Dump(position, List.of(), List.of());
     }
 
     @Override

@@ -7,43 +7,33 @@ import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.io.FolderCopy;
-import io.shareddb.log.io.Folders;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Copies the data files of a follower while InnoDB is quiescent.
+ * Copies the data files while the engine writes, as {@code mariadb-backup} does. The copied pages have different ages,
+ * and crash recovery brings them to one state with the redo log of the whole period.
  *
- * <p>InnoDB can write its files at any time, but only if it has work to do. Its log sequence number (LSN) stays
- * constant once commits are blocked, all dirty pages are flushed and deleted rows are purged. Commits are blocked with
- * {@code BACKUP STAGE BLOCK_COMMIT}, which does not affect readers.
- *
- * <p>If the LSN is the same before and after copying, no page has changed and the files are consistent. Otherwise the
- * copy is retried.
+ * <p>DDL and writes outside InnoDB wait during the copy. Commits wait only at its end. A commit holds the backup lock
+ * until it is acknowledged, so the copy has no commit that the Raft log lacks.
  *
  * @see <a href="https://mariadb.com/kb/en/backup-stage/">BACKUP STAGE</a>
  */
 final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
-    private static final Logger log = LoggerFactory.getLogger(MariaDbDataDirectoryCopier.class);
+
     private static final int LOCK_TIMEOUT_SECONDS = 5; // If DDL runs longer, a logical snapshot can be used.
-    private static final int MAX_ATTEMPTS = 3;
-    private static final Duration PRE_FLUSH_TIMEOUT = Duration.ofSeconds(20); // The applier keeps running.
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60); // The applier is blocked.
+    private static final int COMMIT_TIMEOUT_SECONDS = 2;
     private static final int POLL_MILLIS = 100;
-    private static final int REQUIRED_STABLE_POLLS = 5;
-    private static final int DIRTY_PAGE_THRESHOLD = 256;
+
+    /** Finds a client that has waited too long. The argument matches the names of the locks that the copy holds. */
+    private static final String WAITING_CLIENT_QUERY = "SELECT 1 FROM information_schema.processlist WHERE time >= 5"
+            + " AND user <> 'system user' AND state RLIKE '^Waiting for (%s) lock'";
 
     /** A query that returns 1 unless the applier is idle or is already blocked on the next DDL statement. */
     private static final String APPLIER_BUSY_QUERY = """
@@ -61,14 +51,16 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
             boolean following = session.row("SHOW SLAVE STATUS")
                     .filter(row -> AdminSession.text(row, "slave_sql_running").equals("Yes"))
                     .isPresent();
-            if (!following) {
-                throw new EngineException("files can be copied only from a follower's engine");
+            if (!following
+                    && session.value("SELECT @@GLOBAL.read_only IN ('0', 'OFF')")
+                            .equals("0")) {
+                throw new EngineException("the engine neither leads nor follows");
             }
         }
     }
 
     @Override
-    public boolean isExact() {
+    public boolean needsRecovery() {
         return true;
     }
 
@@ -77,36 +69,73 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
             EngineAccess access, Path dataDirectory, Path target, Consumer<SnapshotProgress> progress)
             throws IOException {
         check(access);
-        try (AdminSession settings = AdminSession.open(access.administration());
-                EagerFlush flush = new EagerFlush(settings);
+        try (AdminSession tables = AdminSession.open(access.administration());
                 AdminSession session = AdminSession.open(access.administration())) {
-            session.discardOnClose(); // Closing the connection releases the lock.
-            session.execute(NamedLock.PERSISTENT_COPY.markSql()); // The method blocks every commit by design.
-            flush.enable();
-            awaitPreFlush(session, progress);
-            session.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
+            for (AdminSession holder : List.of(tables, session)) {
+                holder.discardOnClose(); // Closing the connection releases its locks.
+                holder.execute(NamedLock.PERSISTENT_COPY.markSql());
+                holder.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
+            }
+            List<String> locked = MariaDbSnapshotSource.nonTransactionalNames(session);
+            if (!locked.isEmpty()) { // No backup stage stops a running write to an Aria table.
+                tables.execute("FLUSH TABLES " + String.join(", ", locked) + " WITH READ LOCK");
+            }
             session.execute("BACKUP STAGE START");
             session.execute("BACKUP STAGE BLOCK_DDL");
-            awaitDdlPosition(session, progress);
-            session.execute("BACKUP STAGE BLOCK_COMMIT");
-            FolderCopy copy = new FolderCopy(dataDirectory, fileFilter(session));
-            for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-                String lsnBefore = awaitQuiescence(session, progress);
-                MariaDbPosition position = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_slave_pos"));
-                copy.copyTo(
-                        target,
-                        (copiedBytes, totalBytes) -> progress.accept(new SnapshotProgress(
-                                "copying files", 100.0 * copiedBytes / Math.max(1, totalBytes), 0, copiedBytes)));
-                String lsnAfter = FlushStatus.of(session).lsn();
-                if (lsnAfter.equals(lsnBefore)) {
-                    log.info("files copied: position={} lsn={} attempt={}", position.text(), lsnBefore, attempt);
-                    return position;
-                }
-                log.info("files changed during the copy: lsnAfter={} lsnBefore={}", lsnAfter, lsnBefore);
-                Folders.delete(target);
+            if (!locked.containsAll(MariaDbSnapshotSource.nonTransactionalNames(session))) {
+                throw new EngineException("a non-transactional table was created during the copy");
             }
+            awaitDdlPosition(session, progress);
+            String waiting = WAITING_CLIENT_QUERY.formatted(locked.isEmpty() ? "backup" : "backup|table metadata");
+            EnginePosition position = copyFiles(session, dataDirectory, Files.createDirectory(target), update -> {
+                progress.accept(update);
+                if (session.row(waiting).isPresent()) {
+                    throw new EngineException("the file copy gave way to a statement that waited for it");
+                }
+            });
+            tables.execute("UNLOCK TABLES"); // Fails if the locks were lost.
+            return position;
         }
-        throw new EngineException("the engine's files changed during each of " + MAX_ATTEMPTS + " copies");
+    }
+
+    private static EnginePosition copyFiles(
+            AdminSession session, Path data, Path target, Consumer<SnapshotProgress> progress) throws IOException {
+        FolderCopy.Filter filter = fileFilter(session);
+        try (RedoLogCopy redo = new RedoLogCopy(data.resolve(RedoLogCopy.FILE), target.resolve(RedoLogCopy.FILE))) {
+            long[] nextPollNanos = {System.nanoTime()};
+            FolderCopy.Progress poll = (bytes, totalBytes) -> {
+                if (System.nanoTime() - nextPollNanos[0] >= 0) {
+                    redo.copyUpTo(flushRedoLog(session));
+                    nextPollNanos[0] = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
+                    progress.accept(
+                            new SnapshotProgress("copying files", Math.min(99, 100.0 * bytes / totalBytes), 0, bytes));
+                }
+            };
+            new FolderCopy(data, file -> filter.accept(file) && !isCopiedLast(file)).copyTo(target, poll);
+            session.execute("SET SESSION lock_wait_timeout=" + COMMIT_TIMEOUT_SECONDS);
+            session.execute("BACKUP STAGE BLOCK_COMMIT");
+            new FolderCopy(data, MariaDbDataDirectoryCopier::isCopiedLast).copyTo(target, poll);
+            long endLsn = flushRedoLog(session);
+            // A follower's position is in the copy. A leader's position is only in its binlog.
+            MariaDbPosition position = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"));
+            session.execute("BACKUP STAGE END");
+            redo.copyUpTo(endLsn);
+            return position;
+        }
+    }
+
+    /** Selects Aria's log and the system tables outside InnoDB, which can change until commits are blocked. */
+    private static boolean isCopiedLast(Path file) {
+        return file.toString().matches("aria_log[^/]*|mysql/.*(?<!\\.ibd)");
+    }
+
+    /** Returns the current log sequence number, once the engine has written its redo log up to it. */
+    private static long flushRedoLog(AdminSession session) {
+        String lsn = session.values("SHOW GLOBAL STATUS LIKE 'Innodb_lsn_current'")
+                .get(0)
+                .get(1);
+        session.execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
+        return Long.parseLong(lsn);
     }
 
     /**
@@ -127,6 +156,7 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
 
     private static FolderCopy.Filter fileFilter(AdminSession session) {
         List<String> logPrefixes = List.of(
+                "ib_logfile",
                 fileName(session.value("SELECT @@GLOBAL.log_bin_basename")) + ".",
                 fileName(session.value("SELECT @@GLOBAL.relay_log_basename")) + ".");
         return file -> {
@@ -142,103 +172,13 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
         return String.valueOf(Path.of(path).getFileName());
     }
 
-    /**
-     * Waits until few dirty pages remain. The applier keeps running meanwhile, which shortens the time for which it is
-     * blocked later.
-     */
-    private static void awaitPreFlush(AdminSession session, Consumer<SnapshotProgress> progress) {
-        long deadline = System.nanoTime() + PRE_FLUSH_TIMEOUT.toNanos();
-        while (FlushStatus.of(session).dirtyPages() > DIRTY_PAGE_THRESHOLD && System.nanoTime() < deadline) {
-            pause(progress);
-        }
-    }
-
-    /**
-     * Waits until no page is dirty and the log sequence number is stable, and returns that number. The wait continues
-     * while the engine reduces its dirty pages or its unpurged transactions.
-     */
-    private static String awaitQuiescence(AdminSession session, Consumer<SnapshotProgress> progress) {
-        long deadline = System.nanoTime() + STALL_TIMEOUT.toNanos();
-        FlushStatus previous = FlushStatus.of(session);
-        long leastWork = previous.remainingWork();
-        for (int stablePolls = 0; stablePolls < REQUIRED_STABLE_POLLS; ) {
-            pause(progress);
-            FlushStatus current = FlushStatus.of(session);
-            stablePolls = current.dirtyPages() == 0 && current.equals(previous) ? stablePolls + 1 : 0;
-            previous = current;
-            if (current.remainingWork() < leastWork) {
-                leastWork = current.remainingWork();
-                deadline = System.nanoTime() + STALL_TIMEOUT.toNanos();
-            } else if (System.nanoTime() > deadline) {
-                throw new EngineException("the engine did not finish flushing: " + current.dirtyPages()
-                        + " dirty pages remain after " + STALL_TIMEOUT.toSeconds() + "s without progress");
-            }
-        }
-        return previous.lsn();
-    }
-
     private static void pause(Consumer<SnapshotProgress> progress) {
-        progress.accept(new SnapshotProgress("waiting for the engine to flush its files", 0, 0, 0));
+        progress.accept(new SnapshotProgress("waiting for the applier", 0, 0, 0));
         try {
             Thread.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted while preparing to copy the engine's files", e);
-        }
-    }
-
-    /**
-     * The flush state that InnoDB reports.
-     *
-     * @param lsn the current log sequence number
-     * @param dirtyPages the number of dirty pages
-     * @param unpurged the number of transactions whose old row versions are not purged yet
-     */
-    private record FlushStatus(String lsn, long dirtyPages, long unpurged) {
-        long remainingWork() {
-            return dirtyPages + unpurged;
-        }
-
-        static FlushStatus of(AdminSession session) {
-            Map<String, String> values = new HashMap<>();
-            for (Map<String, @Nullable String> row : session.rows("SHOW GLOBAL STATUS WHERE Variable_name IN"
-                    + " ('Innodb_lsn_current','Innodb_buffer_pool_pages_dirty','Innodb_history_list_length')")) {
-                values.put(
-                        AdminSession.text(row, "variable_name").toLowerCase(Locale.ROOT),
-                        AdminSession.text(row, "value"));
-            }
-            return new FlushStatus(
-                    values.getOrDefault("innodb_lsn_current", ""),
-                    Long.parseLong(values.getOrDefault("innodb_buffer_pool_pages_dirty", "1")),
-                    Long.parseLong(values.getOrDefault("innodb_history_list_length", "0")));
-        }
-    }
-
-    /** Makes InnoDB flush all dirty pages as soon as possible. Closing restores the previous thresholds. */
-    private static final class EagerFlush implements AutoCloseable {
-        private final AdminSession session;
-        private final String previousMaxDirtyPercent;
-        private final String previousLowWaterMark;
-
-        EagerFlush(AdminSession session) {
-            this.session = session;
-            previousMaxDirtyPercent = session.value("SELECT @@GLOBAL.innodb_max_dirty_pages_pct");
-            previousLowWaterMark = session.value("SELECT @@GLOBAL.innodb_max_dirty_pages_pct_lwm");
-        }
-
-        void enable() {
-            session.execute("SET GLOBAL innodb_max_dirty_pages_pct_lwm=0");
-            session.execute("SET GLOBAL innodb_max_dirty_pages_pct=0");
-        }
-
-        @Override
-        public void close() {
-            try {
-                session.execute("SET GLOBAL innodb_max_dirty_pages_pct=" + previousMaxDirtyPercent);
-                session.execute("SET GLOBAL innodb_max_dirty_pages_pct_lwm=" + previousLowWaterMark);
-            } catch (EngineException e) { // The engine has stopped. A restart restores its configured values.
-                log.debug("cannot restore the engine's dirty page limits: {}", e.toString());
-            }
         }
     }
 }

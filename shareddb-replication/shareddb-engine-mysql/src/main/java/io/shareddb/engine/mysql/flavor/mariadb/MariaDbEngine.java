@@ -146,6 +146,16 @@ final class MariaDbEngine extends SqlEngine {
         }
     }
 
+    @Override
+    public void assumePosition(EnginePosition position) {
+        try (AdminSession session = openSession()) {
+            MariaDbPosition applied = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_slave_pos"));
+            if (!((MariaDbPosition) position).last().map(applied::contains).orElse(true)) {
+                setPosition(session, position);
+            }
+        }
+    }
+
     private static boolean isBefore(MariaDbGtid one, MariaDbGtid other) {
         return Long.compareUnsigned(one.sequence(), other.sequence()) < 0;
     }

@@ -99,6 +99,13 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         return SnapshotAttempt.readPosition(reader);
     }
 
+    static List<String> nonTransactionalNames(AdminSession admin) {
+        return Catalog.of(admin).tables().stream()
+                .filter(table -> table.isBaseTable() && table.storesRows() && !table.isTransactional())
+                .map(TableName::quoted)
+                .toList();
+    }
+
     private static final class SchemaChangedException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -129,9 +136,9 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         MariaDbPosition run(boolean following, Runnable blockDdl) throws IOException, SchemaChangedException {
             try {
                 for (TableName table : Catalog.of(admin).tables()) { // Fails before the receiver discards its data.
-                    CopyChecks.checkValues(nonTransactionalReader, table);
+                    CopyChecks.checkValues(nonTransactionalReader, table, target::reportDifference);
                 }
-                List<String> locked = nonTransactionalNames();
+                List<String> locked = nonTransactionalNames(admin);
                 if (!locked.isEmpty()) { // Before the DDL lock, which would stop a writer that holds these tables.
                     nonTransactionalReader.execute("FLUSH TABLES " + String.join(", ", locked) + " WITH READ LOCK");
                 }
@@ -145,17 +152,10 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             }
         }
 
-        private List<String> nonTransactionalNames() {
-            return Catalog.of(admin).tables().stream()
-                    .filter(table -> table.isBaseTable() && table.storesRows() && !table.isTransactional())
-                    .map(TableName::quoted)
-                    .toList();
-        }
-
         private MariaDbPosition writeSnapshot(boolean following, List<String> locked)
                 throws IOException, SchemaChangedException {
             String fingerprint = MariaDbSystemTables.fingerprint(admin);
-            if (!locked.containsAll(nonTransactionalNames())) {
+            if (!locked.containsAll(nonTransactionalNames(admin))) {
                 throw new SchemaChangedException("a non-transactional table was created");
             }
             MariaDbPosition position = beginConsistentRead(following);
@@ -192,7 +192,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
          * the same last transaction are kept.
          */
         private MariaDbPosition beginConsistentRead(boolean following) throws IOException {
-            CopyChecks.startBetweenXaTransactions(admin, () -> {
+            CopyChecks.startBetweenXaTransactions(admin, target::reportDifference, () -> {
                 List<?> counters = admin.values(XA_COUNTERS);
                 boolean quiet = CopyChecks.preparedXa(admin).isEmpty();
                 boolean locked = following && tryGlobalReadLock();
@@ -224,7 +224,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
 
         private void copyRows(BulkConnection reader, TableCopy table) throws IOException {
             reader.execute("SAVEPOINT before_table");
-            CopyChecks.checkValues(reader, table.table());
+            CopyChecks.checkValues(reader, table.table(), target::reportDifference);
             target.copyRows(reader, table);
             reader.execute("ROLLBACK TO SAVEPOINT before_table"); // Releases the lock on the table.
         }

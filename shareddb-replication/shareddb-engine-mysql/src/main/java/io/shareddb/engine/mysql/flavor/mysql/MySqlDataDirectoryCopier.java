@@ -42,8 +42,8 @@ final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
         boolean following = session.row("SHOW REPLICA STATUS")
                 .filter(row -> AdminSession.text(row, "replica_sql_running").equals("Yes"))
                 .isPresent();
-        if (!following) {
-            throw new EngineException("files can be copied only from a follower's engine");
+        if (!following && !session.value("SELECT @@GLOBAL.read_only").equals("0")) {
+            throw new EngineException("the engine neither leads nor follows");
         }
         if (session.row("SELECT 1 FROM information_schema.plugins WHERE plugin_name='clone' AND plugin_status='ACTIVE'")
                 .isEmpty()) {
@@ -57,7 +57,7 @@ final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
     }
 
     @Override
-    public boolean isExact() {
+    public boolean needsRecovery() {
         return false;
     }
 
