@@ -46,6 +46,7 @@ class InexactBackupIT {
 
                 database.execute(
                         "DROP VIEW shop.stale;\nCREATE TABLE shop.t (id INT PRIMARY KEY);\nDROP TABLE shop.odd");
+                database.execute("DROP TABLE IF EXISTS shop.old"); // MySQL cannot lock it for a restore.
                 long seq = cluster.leader().committedSeq();
                 database.execute("DROP TABLE shop.t");
                 client.rollBack(String.valueOf(seq), "shop");
