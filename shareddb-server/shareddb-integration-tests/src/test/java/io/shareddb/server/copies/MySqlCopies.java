@@ -160,7 +160,7 @@ final class MySqlCopies implements CopyFamily {
         if (!EngineUnderTest.isMySql() || BY_ROWS.contains(route)) { // It would make MySQL copy rows instead of files.
             obstacles.add(NOT_TRANSACTIONAL);
         }
-        // A cluster of MariaDB 11.2 or newer refuses to create this column.
+        // A cluster of MariaDB 11.2 or newer refuses to write this column in another zone.
         if (EngineUnderTest.isMySql() || route == Route.IMPORT || route == Route.UPGRADE) {
             obstacles.add(STORED_IN_ANOTHER_ZONE);
         }
