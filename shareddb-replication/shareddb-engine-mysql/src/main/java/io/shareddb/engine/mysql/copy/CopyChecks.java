@@ -38,6 +38,7 @@ public final class CopyChecks {
     private CopyChecks() {}
 
     /** Fails a copy that must be exact. */
+    @SuppressWarnings("DoNotCallSuggester") // Callers pass it as their handler of differences.
     public static void refuse(String difference) {
         throw new EngineException(difference);
     }
