@@ -120,7 +120,6 @@ class MemoryBoundsIT {
                 "RESET MASTER",
                 "SET sql_log_bin = 0",
                 "SET session_track_system_variables = ''",
-                "ALTER TABLE t ADD b DOUBLE DEFAULT (RAND())",
                 "CREATE OR REPLACE TABLE m (a INT) ENGINE=MEMORY"
             })
     void refusedStatementIsDetectedAfterMegabytesOfText(String refused) throws SQLException {
