@@ -363,6 +363,18 @@ class ExactValuesIT {
     }
 
     @Test
+    void changeStreamShowsTheNumberingOfRowsWithoutAKey() throws Exception {
+        db.execute("CREATE TABLE t (n INT)", "INSERT INTO t VALUES (1), (2)");
+        String from = db.awaitSeq();
+        String numbering = "ALTER TABLE t ADD COLUMN id INT AUTO_INCREMENT PRIMARY KEY";
+        db.execute(numbering);
+
+        assertThat(changesFrom(from))
+                .extracting(change -> change.path("sql").asText().strip())
+                .containsOnlyOnce(numbering);
+    }
+
+    @Test
     void createTableAsSelectHasTheSameDefinitionOnEveryEngine(TestCluster cluster) throws Exception {
         db.execute(
                 "CREATE TABLE t (`größe` VARCHAR(9) DEFAULT 'a\\\\ü')",

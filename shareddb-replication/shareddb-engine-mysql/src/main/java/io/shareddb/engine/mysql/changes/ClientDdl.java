@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.changes;
 
 import io.shareddb.engine.history.changes.ChangeStream;
+import io.shareddb.engine.mysql.sql.AlterTable;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.LoggedSql;
@@ -30,8 +31,10 @@ final class ClientDdl {
 
     /** Passes {@code statement} to {@code listener}, unless it only prepares a rewritten {@code ALTER TABLE}. */
     static void report(LoggedSql statement, ChangeStream.Listener listener) throws IOException {
-        String logged = ADDED_PREFIX.matcher(statement.withoutPasswords()).replaceFirst("");
-        String sql = logged.replaceAll("CHANGE COLUMN " + STAGED_NAME + " ", "ADD COLUMN ");
+        String unmarked = statement.withoutPasswords().replace("ALTER " + AlterTable.SAME_ORDER, "ALTER");
+        String logged = ADDED_PREFIX.matcher(unmarked).replaceFirst("");
+        String sql = logged.replaceAll("CHANGE COLUMN " + STAGED_NAME + " ", "ADD COLUMN ")
+                .replaceFirst("DROP " + STAGED_NAME + ", ", "");
         if (isStep(sql)) {
             return;
         }
