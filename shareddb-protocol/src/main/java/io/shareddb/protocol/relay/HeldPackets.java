@@ -47,12 +47,12 @@ public final class HeldPackets {
     }
 
     /**
-     * Returns a view of the complete payload, with one character for each byte. One thread at a time may read the view
+     * Returns a view of the complete payload, with one character for each byte. One thread at a time may use the view
      * until the owner calls {@link #poll} or {@link #release}.
      *
      * @param offset the payload offset of the first character
      */
-    public CharSequence text(int offset) {
+    public Text text(int offset) {
         int packets = wireBytes / (HEADER_BYTES + MAX_BODY_BYTES) + 1;
         ByteBuffer[] buffers = chunks.stream().map(ByteBuf::nioBuffer).toArray(ByteBuffer[]::new);
         return new Text(buffers, offset, wireBytes - packets * HEADER_BYTES - offset);
@@ -74,8 +74,8 @@ public final class HeldPackets {
         chunks.clear();
     }
 
-    /** Reads through a small copy, because several checks scan each character. Not thread-safe. */
-    private static final class Text implements CharSequence {
+    /** A view of the payload. It reads through a small copy, because checks scan each character. Not thread-safe. */
+    public static final class Text implements CharSequence {
         private static final int WINDOW_BYTES = 512;
 
         private final ByteBuffer[] buffers;
@@ -105,9 +105,20 @@ public final class HeldPackets {
             return (char) (window[index - windowStart] & 0xff);
         }
 
+        /** Replaces one byte of the payload with {@code value}, from 0 to 255. Other views may show the old byte. */
+        public void setCharAt(int index, char value) {
+            int wireIndex = wireIndex(offset + Objects.checkIndex(index, length));
+            buffers[wireIndex >> CHUNK_SHIFT].put(wireIndex & (CHUNK_BYTES - 1), (byte) value);
+            windowEnd = windowStart;
+        }
+
+        private static int wireIndex(int payloadIndex) {
+            return payloadIndex + (payloadIndex / MAX_BODY_BYTES + 1) * HEADER_BYTES;
+        }
+
         private void moveWindow(int index) {
             int payloadIndex = offset + Objects.checkIndex(index, length);
-            int wireIndex = payloadIndex + (payloadIndex / MAX_BODY_BYTES + 1) * HEADER_BYTES;
+            int wireIndex = wireIndex(payloadIndex);
             int inChunk = wireIndex & (CHUNK_BYTES - 1);
             int contiguous = Math.min(CHUNK_BYTES - inChunk, MAX_BODY_BYTES - payloadIndex % MAX_BODY_BYTES);
             int bytes = Math.min(contiguous, Math.min(window.length, length - index));

@@ -25,6 +25,8 @@ class HeldPacketsTest {
         }
         assertThat(packets.text(1).toString().getBytes(StandardCharsets.ISO_8859_1))
                 .isEqualTo(Arrays.copyOfRange(payload, 1, length));
+        packets.text(0).setCharAt(length - 1, 'é');
+        assertThat(packets.text(0).charAt(length - 1)).isEqualTo('é');
         packets.release();
     }
 }

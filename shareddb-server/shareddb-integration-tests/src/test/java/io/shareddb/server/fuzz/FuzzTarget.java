@@ -93,7 +93,7 @@ enum FuzzTarget {
                     StatementClassifier.classifyLong(sql, escapes, true),
                     POLICY.findRefusal(sql, escapes));
             try {
-                unused = List.of(DdlParser.parse(sql, escapes), MemoryTables.isRequestedIn(sql, escapes));
+                unused = List.of(DdlParser.parse(sql, escapes), MemoryTables.rewriteInPlace(sql, escapes, (value, index) -> {}));
             } catch (TextTooLargeException refused) {
                 assertThat(refused).message().isNotBlank();
             }

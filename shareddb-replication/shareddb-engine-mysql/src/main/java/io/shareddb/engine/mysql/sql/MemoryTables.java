@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.sql;
 
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import java.util.HashSet;
 import java.util.Set;
@@ -19,26 +21,43 @@ public final class MemoryTables {
 
     private MemoryTables() {}
 
-    /** Returns whether {@code sql}, which may have any length, asks for a permanent MEMORY table. */
-    public static boolean isRequestedIn(CharSequence sql, boolean backslashEscapes) {
+    /**
+     * Applies {@link #withInnoDb} to a text that is too long to copy.
+     *
+     * @param editor receives each changed character with its index
+     * @return false if a statement would become longer; the text may be partly changed then
+     */
+    public static boolean rewriteInPlace(CharSequence sql, boolean backslashEscapes, ObjIntConsumer<Character> editor) {
         if (!DdlParser.mayContainDdl(sql)) {
-            return false;
+            return true;
         }
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
-        boolean inDefinition = false;
-        boolean afterOption = false;
         while (tokens.advance() != SqlTokens.Kind.END) {
-            if (afterOption && MEMORY_ENGINE_NAMES.contains(tokens.upperText())) {
-                return true;
-            }
-            afterOption = inDefinition && (tokens.is("ENGINE") || (afterOption && tokens.isSymbol('=')));
-            if (tokens.is("CREATE") || tokens.is("ALTER")) {
-                inDefinition = true;
-            } else if (tokens.is("TEMPORARY") || tokens.is("SELECT") || tokens.isSymbol(';')) {
-                inDefinition = false;
+            int begin = tokens.begin();
+            if ((tokens.is("CREATE") || tokens.is("ALTER")) && definitionNamesMemory(tokens)) {
+                CharSequence definition = sql.subSequence(begin, tokens.mark());
+                TextTooLargeException.check(definition);
+                String rewritten = withInnoDb(definition.toString(), backslashEscapes);
+                if (rewritten.length() != definition.length()) {
+                    return false;
+                }
+                IntStream.range(0, rewritten.length())
+                        .filter(i -> rewritten.charAt(i) != definition.charAt(i))
+                        .forEach(i -> editor.accept(rewritten.charAt(i), begin + i));
             }
         }
-        return false;
+        return true;
+    }
+
+    /** Moves to the end of a definition, and returns whether it may have {@code ENGINE=MEMORY}. */
+    private static boolean definitionNamesMemory(SqlTokens tokens) {
+        boolean found = false;
+        boolean afterOption = false;
+        while (tokens.advance() != SqlTokens.Kind.END && !tokens.is("SELECT") && !tokens.isSymbol(';')) {
+            found |= afterOption && MEMORY_ENGINE_NAMES.contains(tokens.upperText());
+            afterOption = tokens.is("ENGINE") || (afterOption && tokens.isSymbol('='));
+        }
+        return found;
     }
 
     /**
@@ -63,16 +82,27 @@ public final class MemoryTables {
                             MEMORY_ENGINE_NAMES.contains(tokens.get(index).upper()))) {
                 for (int i = head; !tokens.isEnd(i); i++) {
                     // MariaDB's InnoDB cannot look rows up by a unique hash key.
-                    boolean hash = tokens.is(i, "HASH") && tokens.is(i - 1, "USING");
+                    boolean hash = isUsingHash(tokens, i) || isUsingHash(tokens, i - 1);
                     if (hash || values.contains(i)) {
                         out.append(sql, copied, tokens.get(i).begin())
-                                .append(hash ? "BTREE" : tokens.is(i, "FIXED") ? "DYNAMIC" : "`InnoDB`");
+                                .append(hash ? " ".repeat(tokens.get(i).text().length()) : innoDbValue(tokens, i));
                         copied = tokens.get(i).end();
                     }
                 }
             }
         }
         return out.append(sql, copied, sql.length()).toString();
+    }
+
+    private static boolean isUsingHash(StatementTokens tokens, int index) {
+        return tokens.is(index, "USING") && tokens.is(index + 1, "HASH");
+    }
+
+    private static String innoDbValue(StatementTokens tokens, int index) {
+        if (tokens.is(index, "FIXED")) {
+            return "DYNAMIC";
+        }
+        return tokens.get(index).kind() == SqlTokens.Kind.WORD ? "InnoDB" : "`InnoDB`";
     }
 
     /**

@@ -18,8 +18,13 @@ class MemoryTablesTest {
             CREATE PROCEDURE p() BEGIN DROP TABLE t; CREATE TABLE t (a INT) ENGINE=%s; END | MEMORY
             """)
     void permanentTablesUseInnoDb(String template, String engine) {
-        assertThat(rewritten(template.formatted(engine))).isEqualTo(template.formatted("`InnoDB`"));
-        assertThat(MemoryTables.isRequestedIn(template.formatted(engine), true)).isTrue();
+        String expected = template.formatted(Character.isLetter(engine.charAt(0)) ? "InnoDB" : "`InnoDB`");
+        assertThat(rewritten(template.formatted(engine))).isEqualTo(expected);
+
+        StringBuilder text = new StringBuilder(template.formatted(engine));
+        boolean fits = MemoryTables.rewriteInPlace(text, true, (value, index) -> text.setCharAt(index, value));
+        assertThat(fits).isNotEqualTo(engine.equals("heap"));
+        assertThat(text).hasToString(fits ? expected : template.formatted(engine));
     }
 
     @ParameterizedTest
@@ -30,9 +35,9 @@ class MemoryTablesTest {
             })
     void rowFormatAndKeysSuitInnoDb(String sql) {
         assertThat(rewritten(sql))
-                .isEqualTo(sql.replace("MEMORY", "`InnoDB`")
+                .isEqualTo(sql.replace("MEMORY", "InnoDB")
                         .replace("FIXED", "DYNAMIC")
-                        .replace("HASH", "BTREE"));
+                        .replace("USING HASH", " ".repeat(10)));
     }
 
     @ParameterizedTest

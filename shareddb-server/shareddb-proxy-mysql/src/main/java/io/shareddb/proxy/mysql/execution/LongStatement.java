@@ -135,7 +135,7 @@ public final class LongStatement {
             return;
         }
         state = State.CHECKING;
-        CharSequence text = packets.text(textOffset);
+        HeldPackets.Text text = packets.text(textOffset);
         var unused = CompletableFuture.supplyAsync(() -> check.check(text), checkExecutor)
                 .whenCompleteAsync(this::onChecked, session.channel().eventLoop());
     }

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.protocol.relay.HeldPackets;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.sql.ClientCharset;
@@ -38,7 +39,7 @@ public record LongStatementCheck(
         Function<CharSequence, Optional<ErrPacket>> listenerCheck) {
 
     private static final StatementPolicy.Refusal MEMORY_REFUSAL = new StatementPolicy.Refusal(
-            "ENGINE=MEMORY in a text of more than 1 MB",
+            "ENGINE=HEAP, or ENGINE=MEMORY with ROW_FORMAT=FIXED, in a text of more than 1 MB",
             "a node would lose the rows at a restart; use ENGINE=InnoDB, or send that statement separately");
 
     /**
@@ -49,11 +50,11 @@ public record LongStatementCheck(
     record Result(
             Optional<ErrPacket> refusal, Statement statement, Set<StateKind> mentioned, Set<Footprint> footprints) {}
 
-    /** Checks {@code text}, which has one character per byte. */
-    Result check(CharSequence text) {
+    /** Checks the statement, and changes its MEMORY tables to InnoDB. */
+    Result check(HeldPackets.Text text) {
         CharSequence sql = ClientCharset.of(charset.name()).hideTrailingBytesInView(text);
         Optional<ErrPacket> refusal =
-                listenerCheck.apply(text).or(() -> refusal(sql).map(ProxyErrors::refused));
+                listenerCheck.apply(text).or(() -> refusal(sql, text).map(ProxyErrors::refused));
         Set<Footprint> footprints = Set.of();
         try {
             footprints = HazardStep.parse(sql, backslashEscapes, database, charset);
@@ -87,7 +88,7 @@ public record LongStatementCheck(
         return read;
     }
 
-    private Optional<StatementPolicy.Refusal> refusal(CharSequence sql) {
+    private Optional<StatementPolicy.Refusal> refusal(CharSequence sql, HeldPackets.Text text) {
         if (policy.isEmpty()) {
             return Optional.empty();
         }
@@ -95,9 +96,9 @@ public record LongStatementCheck(
             return Optional.of(TrackerChange.REFUSAL);
         }
         try {
-            return MemoryTables.isRequestedIn(sql, backslashEscapes)
-                    ? Optional.of(MEMORY_REFUSAL)
-                    : policy.get().findRefusal(sql, backslashEscapes);
+            return MemoryTables.rewriteInPlace(sql, backslashEscapes, (value, index) -> text.setCharAt(index, value))
+                    ? policy.get().findRefusal(sql, backslashEscapes)
+                    : Optional.of(MEMORY_REFUSAL);
         } catch (TextTooLargeException e) {
             return Optional.of(DdlRewriter.tooLarge(e));
         }
