@@ -178,11 +178,7 @@ class GeneratedStatementsIT {
             statement.execute("BEGIN");
             statement.execute("INSERT INTO t (v) VALUES (3)");
             follower.execute("INSERT INTO gen.t (v) VALUES (2), (1), (2)");
-            assertThatThrownBy(() -> statement.execute(numbering)).hasMessageContaining("send COMMIT");
             statement.execute("COMMIT");
-            statement.execute("CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.v = 1");
-            assertThatThrownBy(() -> statement.execute(numbering)).hasMessageContaining("rows that have no key");
-            statement.execute("DROP TRIGGER g");
             assertThatThrownBy(() -> statement.execute(numbering + ", ADD UNIQUE (v)"))
                     .hasMessageContaining("Duplicate");
             statement.execute(numbering);

@@ -1,5 +1,8 @@
 package io.shareddb.server.endtoend;
 
+import java.util.List;
+import java.sql.PreparedStatement;
+import com.mysql.cj.jdbc.JdbcConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.NodeMode;
@@ -60,6 +63,34 @@ class UnconfirmedFollowersIT {
     }
 
     @Test
+    @Tag(Tags.MYSQL)
+    void rowsAreNumberedWhereTheExactRewriteIsImpossible() throws Exception {
+        TestNode follower = cluster.follower();
+        follower.execute(
+                "CREATE USER app IDENTIFIED BY 'app'", "GRANT SELECT, INSERT, CREATE, ALTER ON shop.* TO app");
+        String numbering = "ALTER TABLE %s ADD id INT AUTO_INCREMENT PRIMARY KEY";
+        insertOutOfCommitOrder();
+        try (Connection client = follower.connect("shop", "&allowMultiQueries=true&useServerPrepStmts=true");
+                Statement statement = client.createStatement()) {
+            for (String table : List.of("script", "prepared", "locked", "unprivileged")) {
+                statement.execute("CREATE TABLE " + table + " SELECT * FROM t");
+            }
+            statement.execute("BEGIN");
+            statement.execute(numbering.formatted("t"));
+            statement.execute("UPDATE t SET name = 'changed' WHERE id = 1; " + numbering.formatted("script"));
+            try (PreparedStatement prepared = client.prepareStatement(numbering.formatted("prepared"))) {
+                prepared.execute();
+            }
+            statement.execute("LOCK TABLES locked WRITE");
+            statement.execute(numbering.formatted("locked"));
+            client.unwrap(JdbcConnection.class).changeUser("app", "app");
+            statement.execute(numbering.formatted("unprivileged"));
+            assertThat(Engines.column(statement, "SHOW COLUMNS FROM unprivileged")).containsExactly("name", "id");
+        }
+        assertAllNodesHaveTheLeadersRows();
+    }
+
+    @Test
     void acknowledgedUpdateStaysOnItsRowIfTheLeaderCrashesBeforeAndDuringTheRepair() throws Exception {
         TestNode leader = migrateAndKillLeader();
         leader.start();
@@ -87,15 +118,19 @@ class UnconfirmedFollowersIT {
     }
 
     /** The leader stores the rows in the order of their insertion, and the followers in the order of their commits. */
-    private TestNode migrateAndKillLeader() throws SQLException {
-        TestNode leader = cluster.leader();
+    private void insertOutOfCommitOrder() throws SQLException {
         try (Connection client = cluster.follower().connect("shop");
                 Statement statement = client.createStatement()) {
             statement.execute("BEGIN");
             statement.execute("INSERT INTO t VALUES ('first')");
-            leader.execute("INSERT INTO shop.t VALUES ('second')");
+            cluster.leader().execute("INSERT INTO shop.t VALUES ('second')");
             statement.execute("COMMIT");
         }
+    }
+
+    private TestNode migrateAndKillLeader() throws SQLException {
+        insertOutOfCommitOrder();
+        TestNode leader = cluster.leader();
         TestNode reader = cluster.follower();
         reader.execute("CALL shop.migrate()");
         assertHasTheLeadersRows(reader);

@@ -491,24 +491,13 @@ class DefinitionIT {
                         .isEmpty();
                 run(session, "INSERT INTO t VALUES (1), (2)");
                 assertThat(rewrite(dialect, session, addAutoIncrement).sql()).contains(AlterTable.SAME_ORDER);
-                assertThat(rewrite(dialect, session, "DO 1; " + addAutoIncrement)
-                                .refusal())
-                        .isPresent();
-                run(
-                        session,
-                        rewrite(dialect, session, "CREATE PROCEDURE p() " + addAutoIncrement)
-                                .sql());
-                assertThatThrownBy(() -> run(session, "CALL p()")).hasMessageContaining("Shared DB refuses numbering");
                 String modifyAutoIncrement = "ALTER TABLE t MODIFY v INT AUTO_INCREMENT PRIMARY KEY";
                 assertThat(rewrite(dialect, session, modifyAutoIncrement).refusal())
                         .isEmpty();
                 run(session, "UPDATE t SET v = NULL");
                 assertThat(rewrite(dialect, session, modifyAutoIncrement).preparation())
                         .isNotEmpty();
-                run(session, "CREATE TABLE k (id SERIAL) SELECT 1 AS id", "CREATE TEMPORARY TABLE own SELECT * FROM t");
-                assertThat(rewrite(dialect, session, "ALTER TABLE k MODIFY id INT, ADD n SERIAL")
-                                .refusal())
-                        .isPresent();
+                run(session, "CREATE TEMPORARY TABLE own SELECT * FROM t");
                 assertThat(rewrite(dialect, session, "ALTER TABLE own ADD n SERIAL")
                                 .refusal())
                         .isEmpty();

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
@@ -27,11 +29,6 @@ import java.util.Optional;
 final class DdlRewriter {
     private static final Refusal UNDER_LOCK_TABLES =
             new Refusal("this ALTER TABLE under LOCK TABLES", "it needs its own lock; send UNLOCK TABLES first");
-
-    /** The preparation would commit the open transaction unnoticed, and a failover could then replay it. */
-    private static final Refusal CANNOT_PREPARE = new Refusal(
-            "numbering rows that have no key in a transaction or a prepared statement",
-            "send COMMIT, and then the statement as a plain query");
 
     private final EngineCache engine;
     private final Execution execution;
@@ -76,12 +73,16 @@ final class DdlRewriter {
             } else if (lookupResult.error().isPresent()) {
                 step.stepFailed(lookupResult.error().get());
             } else {
-                applyRewriting(
-                        backend,
-                        request,
-                        state,
-                        sql,
-                        rewrite(dialect.get(), sql, lookupResult.value().orElse(""), state));
+                RewriteResult result = rewrite(dialect.get(), sql, lookupResult.value().orElse(""), state);
+                Runnable withoutSteps = () -> apply(request, state, sql, rewrite(dialect.get(), sql, "", state));
+                if (result.preparation().isEmpty()) {
+                    apply(request, state, sql, result);
+                } else if (mayRunSteps(request, state)) {
+                    request.cleanup(cleanupOf(result), true);
+                    prepare(backend, request, result.preparation().iterator(), () -> apply(request, state, sql, result), withoutSteps);
+                } else {
+                    withoutSteps.run();
+                }
             }
         });
         return true;
@@ -119,45 +120,55 @@ final class DdlRewriter {
         return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.MAINTENANCE;
     }
 
-    private void applyRewriting(
-            Backend backend, ClientCommand request, SessionState state, String sql, RewriteResult rewriteResult) {
-        Optional<Refusal> refusal = rewriteResult.takesLocks() && state.pins().isPinnedBy(StateKind.TABLE_LOCK)
+    /** A step would release the client's locks, or commit a transaction that a failover could then replay. */
+    private static boolean mayRunSteps(ClientCommand request, SessionState state) {
+        return request.command() == CommandCode.QUERY
+                && !state.inTransaction()
+                && !state.pins().isPinnedBy(StateKind.TABLE_LOCK);
+    }
+
+    private void apply(ClientCommand request, SessionState state, String sql, RewriteResult result) {
+        Optional<Refusal> refusal = result.takesLocks() && state.pins().isPinnedBy(StateKind.TABLE_LOCK)
                 ? Optional.of(UNDER_LOCK_TABLES)
-                : rewriteResult.refusal();
+                : result.refusal();
         if (refusal.isPresent()) {
             step.stepFailed(ProxyErrors.refused(refusal.get()));
             return;
         }
-        boolean prepares = !rewriteResult.preparation().isEmpty();
-        if (prepares && (state.inTransaction() || request.command() != CommandCode.QUERY)) {
-            step.stepFailed(ProxyErrors.refused(CANNOT_PREPARE));
-            return;
+        if (request.packet() != null) {
+            request.cleanup(cleanupOf(result), !result.preparation().isEmpty());
+            request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(result.sql()));
         }
-        request.cleanup(
-                rewriteResult.cleanup().stream()
-                        .map(ClientCharset::unmarkTrailingBytes)
-                        .toList(),
-                prepares);
-        request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(rewriteResult.sql()));
-        prepare(backend, request, rewriteResult.preparation().iterator());
+        step.stepCompleted();
     }
 
-    private void prepare(Backend backend, ClientCommand request, Iterator<RewriteResult.Step> steps) {
+    private static List<String> cleanupOf(RewriteResult result) {
+        return result.cleanup().stream().map(ClientCharset::unmarkTrailingBytes).toList();
+    }
+
+    /** Runs the steps and then {@code done}, or {@code denied} if the account lacks a privilege for one of them. */
+    private void prepare(
+            Backend backend, ClientCommand request, Iterator<RewriteResult.Step> steps, Runnable done, Runnable denied) {
         if (request.packet() == null) {
             cleanUp(backend, request.cleanup().iterator(), step::stepCompleted);
-        } else if (steps.hasNext()) {
-            execution.stopTimer(); // A step takes as long as the table needs.
-            RewriteResult.Step next = steps.next();
-            InternalQuery.run(backend, ClientCharset.unmarkTrailingBytes(next.sql()))
-                    .thenAccept(result -> result.error()
-                            .filter(error -> !next.expectedErrors().contains(error.number()))
-                            .ifPresentOrElse(
-                                    error -> cleanUp(
-                                            backend, request.cleanup().iterator(), () -> step.stepFailed(error)),
-                                    () -> prepare(backend, request, steps)));
-        } else {
-            step.stepCompleted();
+            return;
         }
+        if (!steps.hasNext()) {
+            done.run();
+            return;
+        }
+        execution.stopTimer(); // A step takes as long as the table needs.
+        RewriteResult.Step next = steps.next();
+        InternalQuery.run(backend, ClientCharset.unmarkTrailingBytes(next.sql())).thenAccept(result -> {
+            ErrPacket error = result.error().orElse(null);
+            if (error == null || next.expectedErrors().contains(error.number())) {
+                prepare(backend, request, steps, done, denied);
+            } else if (EngineErrors.ACCESS_DENIED.contains(error.number())) {
+                cleanUp(backend, request.cleanup().iterator(), denied);
+            } else {
+                cleanUp(backend, request.cleanup().iterator(), () -> step.stepFailed(error));
+            }
+        });
     }
 
     private static void cleanUp(Backend backend, Iterator<String> statements, Runnable done) {

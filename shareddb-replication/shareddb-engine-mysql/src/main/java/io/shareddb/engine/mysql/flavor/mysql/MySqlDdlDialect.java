@@ -33,6 +33,9 @@ import java.util.stream.IntStream;
  * <p>MySQL itself refuses nearly all defaults that its replicas would compute differently (error 1674). This class
  * refuses the remaining statements that depend on state that is not in the binlog. Inside a routine or an event, the
  * check is embedded and the engine evaluates it at run time.
+ *
+ * <p>A statement that numbers rows gets a {@link RowNumbering} where that is possible. Otherwise it runs unchanged, and
+ * the followers have their table confirmed.
  */
 final class MySqlDdlDialect implements DdlDialect {
     /** Settings that become part of a table definition or an index. */
@@ -53,15 +56,7 @@ final class MySqlDdlDialect implements DdlDialect {
     /** The start of the context if the statement needs {@link RowNumbering}. Its kept columns follow. */
     private static final String NUMBERING = "numbering";
 
-    /** The context if the statement needs {@link RowNumbering}, but its table does not permit that. */
-    private static final String UNORDERED = "unordered";
-
     private static final String HAS_ON_UPDATE = "s.extra LIKE '%on update%'";
-    private static final Refusal UNORDERED_ROWS_REFUSAL = new Refusal(
-            "numbering rows that have no key",
-            "create a new table with the key, fill it by INSERT ... SELECT, rename it");
-    private static final Refusal AUTO_INCREMENT_REFUSAL = new Refusal(
-            "moving AUTO_INCREMENT to a new column", "counters differ by node; add the option AUTO_INCREMENT=n");
     private static final Refusal ANSI_REFUSAL = new Refusal(
             "CREATE TABLE ... SELECT if sql_mode may be ANSI", "table options would be lost; use INSERT ... SELECT");
     private static final Refusal HEADER_REFUSAL = new Refusal(
@@ -88,7 +83,7 @@ final class MySqlDdlDialect implements DdlDialect {
     public String contextQuery(String sql, boolean backslashEscapes) {
         List<Hazard> hazards = hazardsOutsideRoutines(sql, backslashEscapes);
         String numbering = soleNumbering(sql, backslashEscapes)
-                .map(alter -> numberingContext(alter, new EarlierStatements("", backslashEscapes)))
+                .map(MySqlDdlDialect::numberingContext)
                 .orElse("NULL");
         return IntStream.range(0, hazards.size())
                 .mapToObj(i -> "IF(" + hazards.get(i).condition() + "," + i + ",NULL),")
@@ -112,9 +107,6 @@ final class MySqlDdlDialect implements DdlDialect {
     @Override
     public RewriteResult rewrite(
             String sql, boolean backslashEscapes, String probeResult, Predicate<String> isTemporary) {
-        if (probeResult.equals(UNORDERED)) {
-            return new RewriteResult(sql, List.of(), Optional.of(UNORDERED_ROWS_REFUSAL));
-        }
         boolean numbers = probeResult.startsWith(NUMBERING);
         if (probeResult.matches("\\d+")) {
             Hazard detected = hazardsOutsideRoutines(sql, backslashEscapes).get(Integer.parseInt(probeResult));
@@ -137,7 +129,7 @@ final class MySqlDdlDialect implements DdlDialect {
         for (DdlStatement ddl : DdlParser.parse(sql, backslashEscapes)) {
             String text = sql.substring(ddl.begin(), ddl.end());
             for (Hazard hazard : ddl.placement() == Placement.NESTED
-                    ? hazards(ddl, new EarlierStatements("", backslashEscapes), false)
+                    ? hazards(ddl, new EarlierStatements("", backslashEscapes))
                     : List.<Hazard>of()) {
                 text = DdlParser.wrapInCondition("NOT (" + hazard.condition() + ")", text, signal(hazard.refusal()));
             }
@@ -168,10 +160,8 @@ final class MySqlDdlDialect implements DdlDialect {
         }
         for (DdlStatement ddl : statements) {
             if (ddl.placement() != Placement.NESTED) {
-                boolean direct = ddl.placement() == Placement.FIRST
-                        && soleNumbering(sql, backslashEscapes).isPresent();
                 earlier.readUpTo(ddl.begin());
-                hazards.addAll(hazards(ddl, earlier, direct));
+                hazards.addAll(hazards(ddl, earlier));
                 TextTooLargeException.check(hazards.size(), MAX_HAZARDS, "checks");
             }
         }
@@ -182,9 +172,8 @@ final class MySqlDdlDialect implements DdlDialect {
      * Returns the hazards of one DDL statement.
      *
      * @param earlier the statements that run after the conditions are evaluated and before the DDL statement
-     * @param direct whether {@link RowNumbering} can run its steps before the statement
      */
-    private static List<Hazard> hazards(DdlStatement ddl, EarlierStatements earlier, boolean direct) {
+    private static List<Hazard> hazards(DdlStatement ddl, EarlierStatements earlier) {
         List<Hazard> hazards = new ArrayList<>();
         for (DdlSetting setting : DdlSetting.values()) {
             boolean relevant = SCHEMA_SETTINGS.contains(setting)
@@ -212,67 +201,38 @@ final class MySqlDdlDialect implements DdlDialect {
                             && part.name().equals("CONNECTION_ID"))) {
                 hazards.add(new Hazard("TRUE", CONNECTION_ID_REFUSAL));
             }
-            alter.items().stream()
-                    .filter(AlterTable.Item::setsAutoIncrement)
-                    .findFirst()
-                    .ifPresent(item -> hazards.addAll(autoIncrementHazards(alter, item, earlier, direct)));
+            if (alter.items().stream().anyMatch(AlterTable.Item::setsAutoIncrement)) {
+                hazards.add(new Hazard("@@insert_id<>0", INSERT_ID_REFUSAL));
+            }
         });
         return hazards;
     }
 
-    private static List<Hazard> autoIncrementHazards(
-            AlterTable alter, AlterTable.Item item, EarlierStatements earlier, boolean direct) {
-        List<Hazard> hazards = new ArrayList<>(List.of(new Hazard("@@insert_id<>0", INSERT_ID_REFUSAL)));
-        if (earlier.mayReplaceTable(alter.name())) {
-            return hazards; // The table cannot be inspected yet.
-        }
-        if (!direct) {
-            hazards.add(new Hazard(
-                    lacksKey(alter) + " AND " + numberedRows(alter, earlier, 2) + "=2", UNORDERED_ROWS_REFUSAL));
-        }
-        if (item.column().isPresent()
-                && alter.items().stream().anyMatch(other -> containsPattern(other.text(), "^(MODIFY|CHANGE)"))
-                && alter.items().stream().noneMatch(other -> containsPattern(other.text(), "AUTO_INCREMENT[ =]+\\d"))) {
-
-            hazards.add(new Hazard(
-                    existsCondition(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND "
-                            + rowCount(alter, "", 2) + ">0",
-                    AUTO_INCREMENT_REFUSAL));
-        }
-        return hazards;
-    }
-
     /** Counts the rows only once, because a query cannot open a temporary table twice. */
-    private static String numberingContext(AlterTable alter, EarlierStatements earlier) {
+    private static String numberingContext(AlterTable alter) {
         String assignment = "REPLACE(',`?`=`?`','?',REPLACE(s.column_name,'`','``'))";
         String numbering = "(SELECT CONCAT('" + NUMBERING + "',IFNULL(GROUP_CONCAT(" + assignment
                 + " SEPARATOR ''),''))" + fromClause(alter, "columns", HAS_ON_UPDATE) + ")";
-        String rows = numberedRows(alter, earlier, MAX_UNINDEXED_ROWS);
         String tooMany = MAX_UNINDEXED_ROWS + "+" + existsCondition(alter, "statistics", "s.index_type='BTREE'");
-        return "IF(" + lacksKey(alter) + ",CASE INTERVAL(" + rows + ",2,IF(" + canBeOrdered(alter) + "," + tooMany
-                + ",2)) WHEN 1 THEN " + numbering + " WHEN 2 THEN '" + UNORDERED + "' END,NULL)";
+        return "IF(" + lacksKey(alter) + " AND " + canBeOrdered(alter) + " AND INTERVAL(" + numberedRows(alter) + ",2,"
+                + tooMany + ")=1," + numbering + ",NULL)";
     }
 
-    /** Returns an expression that counts the rows that get a number, up to {@code limit}. */
-    private static String numberedRows(AlterTable alter, EarlierStatements earlier, int limit) {
+    /** Returns an expression that counts the rows that get a number, up to {@link #MAX_UNINDEXED_ROWS}. */
+    private static String numberedRows(AlterTable alter) {
         AlterTable.Item item = alter.items().stream()
                 .filter(AlterTable.Item::setsAutoIncrement)
                 .findFirst()
                 .orElseThrow();
-        boolean isNewColumn = item.column().isPresent()
-                || earlier.mayAddColumn(item.autoIncrementColumn().replace("`", ""));
-        String where = isNewColumn ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0";
-        return rowCount(alter, where, limit);
+        String where = item.column().isPresent() ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0";
+        return "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s" + where + " LIMIT " + MAX_UNINDEXED_ROWS
+                + ") few)";
     }
 
     private static String lacksKey(AlterTable alter) {
-        String ordered = existsCondition(alter, "tables", "s.engine='InnoDB'") + " AND "
-                + existsCondition(
-                        alter,
-                        "statistics",
-                        "s.non_unique=0 GROUP BY s.index_name HAVING MAX(s.index_name='PRIMARY')"
-                                + " OR SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0");
-        return existsCondition(alter, "tables", "TRUE") + " AND NOT (" + ordered + ")";
+        String key = "s.non_unique=0 GROUP BY s.index_name HAVING MAX(s.index_name='PRIMARY')"
+                + " OR SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0";
+        return "NOT " + existsCondition(alter, "statistics", key);
     }
 
     /** Returns a condition that is true if the table permits {@link RowNumbering}, in any client's character set. */
@@ -283,14 +243,6 @@ final class MySqlDdlDialect implements DdlDialect {
         String obstacle = "(s.extra LIKE '%auto_increment%' OR " + HAS_ON_UPDATE
                 + " AND LENGTH(s.column_name)>CHAR_LENGTH(s.column_name))";
         return existsCondition(alter, "tables", suitable) + " AND NOT " + existsCondition(alter, "columns", obstacle);
-    }
-
-    private static String rowCount(AlterTable alter, String where, int limit) {
-        return "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s" + where + " LIMIT " + limit + ") few)";
-    }
-
-    private static boolean containsPattern(CharSequence text, String regex) {
-        return Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(text).find();
     }
 
     /**
