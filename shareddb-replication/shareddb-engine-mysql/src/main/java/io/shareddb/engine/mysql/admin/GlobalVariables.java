@@ -50,7 +50,7 @@ public final class GlobalVariables {
     /** A condition that selects the variables that can affect the success or the result of a DDL statement. */
     private static final String AFFECTS_DDL = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
             + "'innodb_file_per_table','innodb_ft_server_stopword_table','log_bin_trust_function_creators',"
-            + "'default_storage_engine',"
+            + "'default_storage_engine','time_zone',"
             + Stream.of(DdlSetting.values())
                     .map(setting -> "'" + setting.variable() + "'")
                     .collect(Collectors.joining(","))
@@ -217,6 +217,10 @@ public final class GlobalVariables {
                 .forEach(name -> changed.put(name, null));
         if (!changed.isEmpty()) {
             write(session, changed);
+        }
+        if (changed.containsKey("time_zone")) {
+            // Appliers compute stored columns in this zone, and take new values only before a logged statement.
+            session.execute("ANALYZE TABLE " + TABLE);
         }
         lastValues = currentValues;
     }

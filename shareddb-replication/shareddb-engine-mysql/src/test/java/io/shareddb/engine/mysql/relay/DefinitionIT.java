@@ -285,9 +285,16 @@ class DefinitionIT {
                 administration.recordVariables();
                 run(leader, "ALTER TABLE d.t ADD c" + digits + " VARCHAR(20) DEFAULT (CONCAT(n / 3))");
             }
+            run(leader, "CREATE TABLE d.z (t TIMESTAMP, h INT AS (HOUR(t)) STORED)");
+            for (String zone : List.of("+03:00", "-05:00")) {
+                run(leader, "SET GLOBAL time_zone = '" + zone + "'");
+                administration.recordVariables();
+                run(leader, "SET time_zone = DEFAULT", "INSERT INTO d.z (t) VALUES ('2024-01-01 12:00')");
+            }
             TestEngine follower = fixture.follower();
             fixture.awaitApplied(follower);
 
+            assertThat(follower.queryValue("SELECT GROUP_CONCAT(h) FROM d.z")).isEqualTo("12,12");
             assertThat(follower.query("SELECT * FROM d.t"))
                     .containsExactly(List.of("1", "0.333333333", "0.33", "0.3333"));
         }
