@@ -55,7 +55,7 @@ final class DdlInspector {
     private static boolean isReproducible(LoggedSql sql, boolean backslashEscapes, AppliedKeys engine)
             throws IOException {
         try {
-            Optional<AlterTable> suspect = DdlParser.parse(sql.text(), backslashEscapes).stream()
+            Optional<AlterTable> suspect = DdlParser.parse(sql.text(), backslashEscapes, true, name -> false).stream()
                     .flatMap(ddl -> ddl.alter().stream())
                     .filter(alter -> alter.isNondeterministic(false))
                     .findFirst();

@@ -410,6 +410,7 @@ class DefinitionIT {
         reproducible.put("(n INT, z INT)" + rows + " | ALTER TABLE t MODIFY z INT AUTO_INCREMENT PRIMARY KEY", false);
         reproducible.put("(n SERIAL)" + rows + " | ALTER TABLE t MODIFY n INT, ADD id SERIAL", false);
         reproducible.put("(n INT)" + rows + " | ALTER TABLE t ADD version INT DEFAULT 1, ADD KEY version (n)", true);
+        reproducible.put("(n INT)" + rows + " | ALTER TABLE t ADD w INT DEFAULT (WEEK('2024-01-01'))", false);
         if (!EngineUnderTest.isMySql()) {
             reproducible.put("(n INT) | ALTER TABLE t ADD u CHAR(36) DEFAULT UUID()", true);
             reproducible.put("(n INT)" + rows + " | ALTER TABLE t ADD u CHAR(36) DEFAULT UUID()", false);
