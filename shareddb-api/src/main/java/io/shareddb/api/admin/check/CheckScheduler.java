@@ -52,7 +52,7 @@ public final class CheckScheduler implements AutoCloseable {
         repeat(SCHEDULE_POLL_INTERVAL, this::startIfDue);
         DdlCheck ddlCheck = new DdlCheck(check);
         repeat(SCHEDULE_POLL_INTERVAL, () -> checkDdl(ddlCheck));
-        repeat(CONFIRMATION_POLL_INTERVAL, new Confirmation(check, monitor)::runIfDue);
+        repeat(CONFIRMATION_POLL_INTERVAL, new Confirmation(check, monitor, operations)::runIfDue);
     }
 
     private void repeat(Duration delay, Runnable task) {

@@ -59,7 +59,7 @@ final class Comparison {
     private long scanSeq;
     private int tables;
     private long rows;
-    private int rowSearches;
+    private int remainingRowSearches = MAX_ROW_SEARCHES;
 
     private interface RoundTask {
         void run(CheckCoordinator coordinator, long seq) throws NodeException, InterruptedException;
@@ -93,6 +93,12 @@ final class Comparison {
         return cluster.nodes().stream()
                 .filter(node -> !node.hasKind(NodeKind.WITNESS))
                 .toList();
+    }
+
+    /** Makes the report name the differing tables without their rows, which takes far fewer scans. */
+    Comparison withoutRowSearch() {
+        remainingRowSearches = 0;
+        return this;
     }
 
     CheckReport run(Clock clock) throws InterruptedException {
@@ -230,7 +236,7 @@ final class Comparison {
             throws InterruptedException {
         boolean rowsDiffer = objectVotes.differingAspect().equals("rows");
         RowSearch.Result found = new RowSearch.Result(List.of(), rowsDiffer);
-        if (rowsDiffer && rowSearches++ < MAX_ROW_SEARCHES) {
+        if (rowsDiffer && remainingRowSearches-- > 0) {
             try {
                 found = RowSearch.search(coordinator, object, objectVotes.maxRows());
             } catch (NodeException e) {

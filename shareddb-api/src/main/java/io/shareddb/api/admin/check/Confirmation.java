@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.check;
 
+import io.shareddb.api.admin.operation.Operation;
+import io.shareddb.api.admin.operation.OperationRegistry;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
@@ -37,11 +39,13 @@ final class Confirmation {
 
     private final SelfCheck check;
     private final ClusterMonitor monitor;
+    private final OperationRegistry operations;
     private final Map<Attempt, Integer> inconclusive = new HashMap<>();
 
-    Confirmation(SelfCheck check, ClusterMonitor monitor) {
+    Confirmation(SelfCheck check, ClusterMonitor monitor, OperationRegistry operations) {
         this.check = check;
         this.monitor = monitor;
+        this.operations = operations;
     }
 
     void runIfDue() {
@@ -52,9 +56,11 @@ final class Confirmation {
                 : List.of();
         if (followers.isEmpty()) {
             inconclusive.clear();
+            return;
         }
         try {
-            if (followers.isEmpty() || !check.preemptBackground()) {
+            if (!check.preemptBackground()) {
+                cancelFullCheck();
                 return;
             }
             List<NodeView> differing = new ArrayList<>();
@@ -78,6 +84,16 @@ final class Confirmation {
         }
     }
 
+    /** A full check can take hours, during which no unconfirmed follower could take over. */
+    private void cancelFullCheck() {
+        for (Operation operation : monitor.operations()) {
+            if (operation.kind().equals(SelfCheck.KIND) && operation.running() && operation.cancellable()) {
+                log.info("cancelling the self-check, because a follower awaits the comparison of an altered table");
+                operations.cancel(operation.id());
+            }
+        }
+    }
+
     private static boolean isVoter(NodeView node) {
         return Boolean.TRUE.equals(node.votes());
     }
@@ -89,8 +105,8 @@ final class Confirmation {
         }
         CheckScope scope = new CheckScope(
                 pending.tables().stream().map(CheckScope::rowsKey).collect(Collectors.toSet()));
-        CheckReport report =
-                check.compareInBackground(node -> node.leads() || node.id().equals(follower.id()), scope);
+        Comparison comparison = check.newComparison(node -> node.leads() || node.id().equals(follower.id()), scope);
+        CheckReport report = check.compareInBackground(comparison.withoutRowSearch());
         if (!report.nodes().contains(follower.id())) {
             return Outcome.UNDECIDED; // The follower has failed, or is still executing the statement.
         }

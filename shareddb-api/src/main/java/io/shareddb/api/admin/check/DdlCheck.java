@@ -66,7 +66,7 @@ final class DdlCheck {
         attempts++;
         CheckReport report;
         try {
-            report = check.compareInBackground(NodeView::serves, batch.scope());
+            report = check.compareInBackground(check.newComparison(NodeView::serves, batch.scope()));
         } catch (ProblemException e) {
             if (attempts == MAX_ATTEMPTS) {
                 check.recordFailure(TITLE, e);

@@ -149,11 +149,15 @@ public final class SelfCheck {
         }
     }
 
+    Comparison newComparison(Predicate<NodeView> included, CheckScope scope) {
+        return new Comparison(monitor.view(), included, scope, this::newCoordinator, Progress.NONE);
+    }
+
     /** Runs a background comparison, which is interrupted when a full check starts. */
-    CheckReport compareInBackground(Predicate<NodeView> included, CheckScope scope) throws InterruptedException {
+    CheckReport compareInBackground(Comparison comparison) throws InterruptedException {
         lock.enterBackground();
         try {
-            return new Comparison(monitor.view(), included, scope, this::newCoordinator, Progress.NONE).run(clock);
+            return comparison.run(clock);
         } finally {
             lock.leaveBackground();
         }
