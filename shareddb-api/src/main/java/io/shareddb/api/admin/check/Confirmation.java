@@ -1,10 +1,10 @@
 package io.shareddb.api.admin.check;
 
-import io.shareddb.api.admin.operation.Operation;
-import io.shareddb.api.admin.operation.OperationRegistry;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.operation.Operation;
+import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.cluster.role.reconcile.UnconfirmedTables.Pending;
 import io.shareddb.engine.admin.ProblemException;
@@ -105,7 +105,8 @@ final class Confirmation {
         }
         CheckScope scope = new CheckScope(
                 pending.tables().stream().map(CheckScope::rowsKey).collect(Collectors.toSet()));
-        Comparison comparison = check.newComparison(node -> node.leads() || node.id().equals(follower.id()), scope);
+        Comparison comparison =
+                check.newComparison(node -> node.leads() || node.id().equals(follower.id()), scope);
         CheckReport report = check.compareInBackground(comparison.withoutRowSearch());
         if (!report.nodes().contains(follower.id())) {
             return Outcome.UNDECIDED; // The follower has failed, or is still executing the statement.

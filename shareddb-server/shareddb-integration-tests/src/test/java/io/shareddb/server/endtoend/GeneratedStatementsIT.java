@@ -97,14 +97,16 @@ class GeneratedStatementsIT {
         assertThat(runAndCompare(statements, "default engines")).isEmpty();
         try (Connection client = cluster.follower().connect("gen", "&allowMultiQueries=true&characterEncoding=SJIS");
                 Statement statement = client.createStatement()) {
-            statement.execute("DO '" + "x".repeat(2 << 20) + "'; CREATE TABLE e (表 INT) ENGINE=MEMORY; SELECT 表 FROM e");
+            statement.execute(
+                    "DO '" + "x".repeat(2 << 20) + "'; CREATE TABLE e (表 INT) ENGINE=MEMORY; SELECT 表 FROM e");
         }
         assertFollowersAreEqual();
         String engines = "SELECT engine FROM information_schema.tables WHERE table_schema = 'gen' ORDER BY table_name";
         for (TestNode node : cluster.nodes()) {
             try (Connection engine = node.connectEngine();
                     Statement statement = engine.createStatement()) {
-                assertThat(Engines.column(statement, engines)).containsExactly("MyISAM", "MyISAM", "InnoDB", "InnoDB", "InnoDB");
+                assertThat(Engines.column(statement, engines))
+                        .containsExactly("MyISAM", "MyISAM", "InnoDB", "InnoDB", "InnoDB");
             }
         }
     }

@@ -1,10 +1,8 @@
 package io.shareddb.server.endtoend;
 
-import java.util.List;
-import java.sql.PreparedStatement;
-import com.mysql.cj.jdbc.JdbcConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -14,9 +12,11 @@ import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,7 +52,9 @@ class UnconfirmedFollowersIT {
     }
 
     @Test
-    void equalFollowersAreConfirmedWithoutAReseed() throws Exception {
+    void equalFollowersAreConfirmedWithoutAReseedAndARestoreWarns() throws Exception {
+        BackupClient backups = new BackupClient(cluster.leader().adminPort());
+        backups.run("/v1/backups", "{}");
         try (Connection client = cluster.follower().connect("shop", "&allowMultiQueries=true");
                 Statement statement = client.createStatement()) {
             statement.execute("CREATE TABLE seed (text LONGTEXT); INSERT INTO seed VALUES ('" + "x".repeat(2 << 20)
@@ -60,14 +62,19 @@ class UnconfirmedFollowersIT {
         }
         assertAllNodesHaveTheLeadersRows();
         assertThat(cluster.leader().send("GET", "/v1/events", "").body()).doesNotContain("reseed");
+
+        String restore =
+                BackupClient.rollbackRequest(String.valueOf(cluster.leader().committedSeq()), "shop");
+        cluster.leader().execute("DROP TABLE shop.t");
+        assertThat(backups.preview("/v1/restore", restore).toString())
+                .contains("other rows than the original in shop.t");
     }
 
     @Test
     @Tag(Tags.MYSQL)
     void rowsAreNumberedWhereTheExactRewriteIsImpossible() throws Exception {
         TestNode follower = cluster.follower();
-        follower.execute(
-                "CREATE USER app IDENTIFIED BY 'app'", "GRANT SELECT, INSERT, CREATE, ALTER ON shop.* TO app");
+        follower.execute("CREATE USER app IDENTIFIED BY 'app'", "GRANT SELECT, INSERT, CREATE, ALTER ON shop.* TO app");
         String numbering = "ALTER TABLE %s ADD id INT AUTO_INCREMENT PRIMARY KEY";
         insertOutOfCommitOrder();
         try (Connection client = follower.connect("shop", "&allowMultiQueries=true&useServerPrepStmts=true");
@@ -85,7 +92,8 @@ class UnconfirmedFollowersIT {
             statement.execute(numbering.formatted("locked"));
             client.unwrap(JdbcConnection.class).changeUser("app", "app");
             statement.execute(numbering.formatted("unprivileged"));
-            assertThat(Engines.column(statement, "SHOW COLUMNS FROM unprivileged")).containsExactly("name", "id");
+            assertThat(Engines.column(statement, "SHOW COLUMNS FROM unprivileged"))
+                    .containsExactly("name", "id");
         }
         assertAllNodesHaveTheLeadersRows();
     }

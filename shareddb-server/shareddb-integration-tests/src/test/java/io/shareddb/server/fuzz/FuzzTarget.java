@@ -93,7 +93,8 @@ enum FuzzTarget {
                     StatementClassifier.classifyLong(sql, escapes, true),
                     POLICY.findRefusal(sql, escapes));
             try {
-                unused = List.of(DdlParser.parse(sql, escapes), MemoryTables.rewriteInPlace(sql, escapes, (value, index) -> {}));
+                unused = List.of(
+                        DdlParser.parse(sql, escapes), MemoryTables.rewriteInPlace(sql, escapes, (value, index) -> {}));
             } catch (TextTooLargeException refused) {
                 assertThat(refused).message().isNotBlank();
             }

@@ -1,11 +1,11 @@
 package io.shareddb.engine.mysql.sql;
 
-import java.util.function.ObjIntConsumer;
-import java.util.stream.IntStream;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Rewrites DDL so that permanent tables use InnoDB instead of {@code ENGINE=MEMORY}. Stateless.

@@ -1,13 +1,13 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.engine.mysql.client.EngineErrors;
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
@@ -73,13 +73,19 @@ final class DdlRewriter {
             } else if (lookupResult.error().isPresent()) {
                 step.stepFailed(lookupResult.error().get());
             } else {
-                RewriteResult result = rewrite(dialect.get(), sql, lookupResult.value().orElse(""), state);
+                RewriteResult result =
+                        rewrite(dialect.get(), sql, lookupResult.value().orElse(""), state);
                 Runnable withoutSteps = () -> apply(request, state, sql, rewrite(dialect.get(), sql, "", state));
                 if (result.preparation().isEmpty()) {
                     apply(request, state, sql, result);
                 } else if (mayRunSteps(request, state)) {
                     request.cleanup(cleanupOf(result), true);
-                    prepare(backend, request, result.preparation().iterator(), () -> apply(request, state, sql, result), withoutSteps);
+                    prepare(
+                            backend,
+                            request,
+                            result.preparation().iterator(),
+                            () -> apply(request, state, sql, result),
+                            withoutSteps);
                 } else {
                     withoutSteps.run();
                 }
@@ -148,7 +154,11 @@ final class DdlRewriter {
 
     /** Runs the steps and then {@code done}, or {@code denied} if the account lacks a privilege for one of them. */
     private void prepare(
-            Backend backend, ClientCommand request, Iterator<RewriteResult.Step> steps, Runnable done, Runnable denied) {
+            Backend backend,
+            ClientCommand request,
+            Iterator<RewriteResult.Step> steps,
+            Runnable done,
+            Runnable denied) {
         if (request.packet() == null) {
             cleanUp(backend, request.cleanup().iterator(), step::stepCompleted);
             return;
@@ -159,16 +169,17 @@ final class DdlRewriter {
         }
         execution.stopTimer(); // A step takes as long as the table needs.
         RewriteResult.Step next = steps.next();
-        InternalQuery.run(backend, ClientCharset.unmarkTrailingBytes(next.sql())).thenAccept(result -> {
-            ErrPacket error = result.error().orElse(null);
-            if (error == null || next.expectedErrors().contains(error.number())) {
-                prepare(backend, request, steps, done, denied);
-            } else if (EngineErrors.ACCESS_DENIED.contains(error.number())) {
-                cleanUp(backend, request.cleanup().iterator(), denied);
-            } else {
-                cleanUp(backend, request.cleanup().iterator(), () -> step.stepFailed(error));
-            }
-        });
+        InternalQuery.run(backend, ClientCharset.unmarkTrailingBytes(next.sql()))
+                .thenAccept(result -> {
+                    ErrPacket error = result.error().orElse(null);
+                    if (error == null || next.expectedErrors().contains(error.number())) {
+                        prepare(backend, request, steps, done, denied);
+                    } else if (EngineErrors.ACCESS_DENIED.contains(error.number())) {
+                        cleanUp(backend, request.cleanup().iterator(), denied);
+                    } else {
+                        cleanUp(backend, request.cleanup().iterator(), () -> step.stepFailed(error));
+                    }
+                });
     }
 
     private static void cleanUp(Backend backend, Iterator<String> statements, Runnable done) {

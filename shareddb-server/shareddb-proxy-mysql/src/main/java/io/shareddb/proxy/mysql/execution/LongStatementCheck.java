@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.protocol.relay.HeldPackets;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.sql.ClientCharset;
@@ -8,6 +7,7 @@ import io.shareddb.engine.mysql.sql.MemoryTables;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.relay.HeldPackets;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StateUsage;
 import io.shareddb.proxy.mysql.sql.Statement;

@@ -23,7 +23,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -218,14 +217,14 @@ final class MySqlDdlDialect implements DdlDialect {
                 + tooMany + ")=1," + numbering + ",NULL)";
     }
 
-    /** Returns an expression that counts the rows that get a number, up to {@link #MAX_UNINDEXED_ROWS}. */
+    /** Counts the rows that get a number, up to a limit. An alias would fail under {@code LOCK TABLES}. */
     private static String numberedRows(AlterTable alter) {
         AlterTable.Item item = alter.items().stream()
                 .filter(AlterTable.Item::setsAutoIncrement)
                 .findFirst()
                 .orElseThrow();
-        String where = item.column().isPresent() ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0";
-        return "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s" + where + " LIMIT " + MAX_UNINDEXED_ROWS
+        String where = item.column().isPresent() ? "" : " WHERE IFNULL(" + item.autoIncrementColumn() + ",0)=0";
+        return "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + where + " LIMIT " + MAX_UNINDEXED_ROWS
                 + ") few)";
     }
 
