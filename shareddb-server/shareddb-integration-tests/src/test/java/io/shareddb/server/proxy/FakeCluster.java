@@ -25,6 +25,7 @@ import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.NodeNumber;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
@@ -54,7 +55,7 @@ import java.util.stream.Stream;
  * A fake cluster in which the test sets the node's role. Its log confirms every commit immediately unless the commit
  * gate is closed. Thread-safe.
  */
-final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
+final class FakeCluster implements ClusterAccess, Topology, CommitGate, AutoCloseable {
     static final NodeId A = new NodeId("a");
     static final NodeId B = new NodeId("b");
 
@@ -264,6 +265,11 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     @Override
     public Optional<MemberAddress> leaderAddress() {
         return leader;
+    }
+
+    @Override
+    public Topology topology() {
+        return this;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.client;
 
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
@@ -13,9 +14,13 @@ import java.util.function.Supplier;
  * @param configuration supplies the configuration, which may change at any time
  */
 public record ProxyNode(
-        Supplier<ProxyConfig> configuration, ClusterAccess cluster, EngineCache engine, ProxyMetrics metrics) {
+        Supplier<ProxyConfig> configuration, ClusterAccess access, EngineCache engine, ProxyMetrics metrics) {
     /** Returns the current configuration. */
     public ProxyConfig config() {
         return configuration.get();
+    }
+
+    public Topology cluster() {
+        return access.topology();
     }
 }

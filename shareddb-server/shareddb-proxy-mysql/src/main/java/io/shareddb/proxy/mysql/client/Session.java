@@ -6,6 +6,7 @@ import io.shareddb.protocol.auth.Nonce;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.handshake.LoginAttempt;
 import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.NodeMemory;
@@ -124,7 +125,11 @@ public final class Session {
         return node.config();
     }
 
-    public ClusterAccess cluster() {
+    public ClusterAccess clusterAccess() {
+        return node.access();
+    }
+
+    public Topology cluster() {
         return node.cluster();
     }
 

@@ -6,8 +6,10 @@ import io.shareddb.proxy.mysql.programs.HazardCache;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.util.Optional;
 
-/** Extends the {@link Topology} with information about MySQL engines. Thread-safe, never blocks. */
-public interface ClusterAccess extends Topology {
+/** The {@link Topology} and the information about MySQL engines. Thread-safe, never blocks. */
+public interface ClusterAccess {
+    Topology topology();
+
     /**
      * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.
      */
@@ -15,7 +17,7 @@ public interface ClusterAccess extends Topology {
 
     /** Returns whether this node's engine is known to have applied the last account change. */
     default boolean hasCurrentAccounts() {
-        return role().writable() || accountsSeq() <= history().appliedSeq();
+        return topology().role().writable() || accountsSeq() <= topology().history().appliedSeq();
     }
 
     /** Returns {@code VERSION()} of an engine of the oldest series in the cluster; empty if it is unknown. */

@@ -18,6 +18,7 @@ import io.shareddb.log.position.TransactionId;
 import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.mysql.listener.StatementListener;
 import java.io.IOException;
 import java.sql.Connection;
@@ -36,7 +37,7 @@ import java.util.function.Consumer;
  *
  * <p>There is no Raft log, so the sequence number stays 0, and binlog readers are not supported.
  */
-public final class SingleEngine implements ClusterAccess, CommitGate {
+public final class SingleEngine implements ClusterAccess, Topology, CommitGate {
     private static final long EPOCH = 1;
     private static final RoleView LEADING =
             new RoleView(NodeState.LEADING, "", EPOCH, Optional.of(new NodeId("single")), true, true, false);
@@ -111,6 +112,11 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
     @Override
     public Future<Channel> openStream(EventLoop loop, MemberAddress address) {
         return loop.newFailedFuture(new IOException("this proxy has no peers"));
+    }
+
+    @Override
+    public Topology topology() {
+        return this;
     }
 
     @Override

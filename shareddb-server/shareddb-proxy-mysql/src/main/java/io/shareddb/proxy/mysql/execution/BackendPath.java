@@ -38,7 +38,7 @@ abstract class BackendPath {
 
     /** Reloads stale definitions. Returns true if a step has begun. */
     final boolean awaitPrograms(Execution.StepListener step) {
-        return session.cluster()
+        return session.clusterAccess()
                 .programs()
                 .filter(StoredPrograms::isStale)
                 .map(StoredPrograms::refresh)

@@ -83,7 +83,7 @@ final class BackendSelector implements Router.RoutingContext {
     @Override
     public boolean isEngineRunning() {
         // A connection keeps the global privileges of its login, so an engine with outdated accounts must not open one.
-        return session.engine().current().isPresent() && session.cluster().hasCurrentAccounts();
+        return session.engine().current().isPresent() && session.clusterAccess().hasCurrentAccounts();
     }
 
     @Override

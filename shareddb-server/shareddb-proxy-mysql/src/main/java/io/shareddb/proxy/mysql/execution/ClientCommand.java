@@ -243,7 +243,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     Set<StateKind> readsInPrograms(Session session, Set<StateKind> wanted) {
         String database = prepared == null ? session.state().variables().database() : prepared.database();
         boolean escapes = session.state().backslashEscapes();
-        return session.cluster()
+        return session.clusterAccess()
                 .programs()
                 .filter(any -> runsStatement())
                 .map(programs -> executedText().isEmpty()

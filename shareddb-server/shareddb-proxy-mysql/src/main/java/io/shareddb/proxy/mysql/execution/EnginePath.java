@@ -52,7 +52,7 @@ final class EnginePath extends BackendPath {
     @Override
     boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
         if (backend.route().role() == ConnectionRole.READER) {
-            return session.cluster()
+            return session.clusterAccess()
                     .programs()
                     .filter(programs -> checkPrograms(programs, execution, request, step))
                     .isPresent();
@@ -71,7 +71,7 @@ final class EnginePath extends BackendPath {
      */
     private boolean requirePrograms(Execution execution, ClientCommand request, Execution.StepListener step) {
         StoredPrograms programs = request.statement().callsStoredRoutine() && request.runsStatement()
-                ? session.cluster().programs().orElse(null)
+                ? session.clusterAccess().programs().orElse(null)
                 : null;
         if (programs == null || programs.hasLoaded(execution.requireProgramsVersion(programs.version()))) {
             return false;
@@ -98,7 +98,7 @@ final class EnginePath extends BackendPath {
         Set<StateKind> used = new HashSet<>(request.reads(session, lost.values()));
         if (lost.values().contains(StateKind.INSERT_ID)
                 && ProgramState.mayRunPrograms(request.statement())
-                && session.cluster()
+                && session.clusterAccess()
                         .programs()
                         .filter(StoredPrograms::isUnknown)
                         .isPresent()) {
@@ -174,7 +174,7 @@ final class EnginePath extends BackendPath {
     }
 
     private boolean checkHazards(ClientCommand request, Backend backend, Execution.StepListener step) {
-        Optional<HazardCache> hazards = session.cluster().hazards();
+        Optional<HazardCache> hazards = session.clusterAccess().hazards();
         return hazards.isPresent()
                 && !session.config().unsafeRowChanges()
                 && new HazardStep(session, hazards.get(), request, backend, step).begin();
@@ -191,7 +191,7 @@ final class EnginePath extends BackendPath {
      * definitions must be loaded first.
      */
     private boolean loadStoredPrograms(ClientCommand request, Execution.StepListener step) {
-        Optional<StoredPrograms> programs = session.cluster().programs();
+        Optional<StoredPrograms> programs = session.clusterAccess().programs();
         if (programs.isEmpty()) {
             return false;
         }

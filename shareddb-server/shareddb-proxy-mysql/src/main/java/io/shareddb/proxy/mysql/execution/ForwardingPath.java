@@ -48,7 +48,7 @@ final class ForwardingPath extends BackendPath {
 
     /** Lets the leader check a routine whose definition this node lacks. Returns true if a step has begun. */
     private boolean reportMissingCounts(Execution execution, Backend backend, Execution.StepListener step) {
-        if (session.cluster().programs().filter(StoredPrograms::isStale).isEmpty()) {
+        if (session.clusterAccess().programs().filter(StoredPrograms::isStale).isEmpty()) {
             return false;
         }
         Set<StateKind> missing = EnumSet.of(StateKind.ROW_COUNT, StateKind.FOUND_ROWS);

@@ -139,7 +139,7 @@ final class SessionVariableTracker {
         if (backend.route().local() && backend.route().role() == ConnectionRole.WRITER && programs.mayChange()) {
             boolean maySet = response.failed() || response.reported().stateChanged();
             programs.refreshLocally(
-                    session.cluster().programs().orElseThrow(),
+                    session.clusterAccess().programs().orElseThrow(),
                     backend.threadId(),
                     backend.channel(),
                     maySet,

@@ -176,7 +176,7 @@ final class TransactionJournal {
     CompletionStage<Optional<Obstacle>> replay(Backend backend) {
         settingsVersion = session.state().variables().version();
         noteGeneration();
-        StoredPrograms programs = session.cluster().programs().orElseThrow();
+        StoredPrograms programs = session.clusterAccess().programs().orElseThrow();
         Function<Boolean, CompletionStage<Optional<Obstacle>>> run = loaded -> {
             // The lost locks would have delayed DDL and restores.
             boolean safe = loaded

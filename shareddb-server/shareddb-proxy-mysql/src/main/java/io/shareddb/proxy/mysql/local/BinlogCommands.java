@@ -66,7 +66,7 @@ public final class BinlogCommands {
         this.session = session;
         this.accounts = accounts;
         this.startReader = startReader;
-        this.cluster = session.cluster();
+        this.cluster = session.clusterAccess();
     }
 
     /** Executes a dump command or {@code COM_REGISTER_SLAVE}. This method takes ownership of {@code packet}. */
@@ -105,7 +105,7 @@ public final class BinlogCommands {
     private void dump(Command command, boolean includeAccounts, long checkedSeq) {
         BinlogSettings settings = session.state().binlog();
         Optional<String> unsupported = settings.unsupportedReason();
-        Optional<LogHistory> history = cluster.transactions();
+        Optional<LogHistory> history = cluster.topology().transactions();
         Optional<LocalEngine> engine = session.engine().lastKnown();
         if (unsupported.isPresent()) {
             session.client().reply(new ErrPacket(1236, "HY000", unsupported.get()));
@@ -113,7 +113,7 @@ public final class BinlogCommands {
         }
         if (history.isEmpty()
                 || engine.isEmpty()
-                || cluster.readRefusalDuration().isPresent()) {
+                || cluster.topology().readRefusalDuration().isPresent()) {
             session.client().reply(UNAVAILABLE);
             return;
         }
@@ -149,7 +149,7 @@ public final class BinlogCommands {
             withPrivileges(granted -> {
                 boolean allowed = granted.map(privileges -> privileges.containsAll(required))
                         .orElse(seq == checkedSeq && failedChecks < MAX_FAILED_CHECKS);
-                if (allowed && cluster.readRefusalDuration().isEmpty()) {
+                if (allowed && cluster.topology().readRefusalDuration().isEmpty()) {
                     scheduleCheck(required, seq, granted.isPresent() ? 0 : failedChecks + 1);
                 } else {
                     session.channel().close();

@@ -9,6 +9,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
@@ -18,7 +19,6 @@ import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
-import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.StateKind;
@@ -238,7 +238,7 @@ public final class ProxyStatements {
     }
 
     private CompletionStage<Reply> adoptVariables(long seq) {
-        ClusterAccess cluster = session.cluster();
+        Topology cluster = session.cluster();
         cluster.history().expedite(ReadDemand.WAITING);
         return cluster.history()
                 .whenCommitted(seq)

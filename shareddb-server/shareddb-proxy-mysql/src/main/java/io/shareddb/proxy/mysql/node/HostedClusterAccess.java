@@ -1,12 +1,6 @@
 package io.shareddb.proxy.mysql.node;
 
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.history.NodeHistory;
-import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.EngineBug;
@@ -16,25 +10,20 @@ import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.hazard.HazardCheck;
 import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
-import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.NodeId;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.history.LogHistory;
-import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.programs.HazardCache;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /** Derives the MySQL proxy's view of the cluster from its node. Thread-safe and non-blocking. */
@@ -45,7 +34,7 @@ final class HostedClusterAccess implements ClusterAccess {
     private final ProxyHost host;
     // A client may log in to any node right after an account change, so that change must not wait for a batch.
     private final LoggedStatements statements =
-            new LoggedStatements(() -> history().expedite(ReadDemand.WAITING));
+            new LoggedStatements(() -> topology().history().expedite(ReadDemand.WAITING));
     private final StoredPrograms programs = new StoredPrograms(this::adminDataSource, this::awaitApplied);
     private final HazardCache hazards;
 
@@ -77,13 +66,8 @@ final class HostedClusterAccess implements ClusterAccess {
     }
 
     @Override
-    public Duration followerLag() {
-        return host.followerLag();
-    }
-
-    @Override
-    public boolean isReachable(NodeId node) {
-        return host.isReachable(node);
+    public Topology topology() {
+        return host;
     }
 
     @Override
@@ -104,16 +88,6 @@ final class HostedClusterAccess implements ClusterAccess {
     private HazardCheck.Result findHazard(Set<EngineBug> bugs, Set<Footprint> footprints) {
         DataSource source = adminDataSource().orElseThrow(() -> new EngineException("the engine is not running"));
         return HazardCheck.run(source, bugs, footprints);
-    }
-
-    @Override
-    public CompletionStage<Void> replicateVariables() {
-        return host.replicateVariables();
-    }
-
-    @Override
-    public CompletionStage<Void> adoptVariables(Duration timeout) {
-        return host.adoptVariables(timeout);
     }
 
     @Override
@@ -167,12 +141,12 @@ final class HostedClusterAccess implements ClusterAccess {
         return hasCurrentAccounts()
                 ? Optional.empty()
                 : Optional.of(
-                        engine.flavor().sessions().awaitAppliedQuery(history().position(), ACCOUNT_SYNC_TIMEOUT));
+                        engine.flavor().sessions().awaitAppliedQuery(host.history().position(), ACCOUNT_SYNC_TIMEOUT));
     }
 
     private boolean awaitApplied(AdminSession session, long seq) {
-        CommittedHistory history = history();
-        if (role().writable() || seq <= history.appliedSeq()) {
+        CommittedHistory history = host.history();
+        if (host.role().writable() || seq <= history.appliedSeq()) {
             return true;
         }
         history.expedite(ReadDemand.WAITING);
@@ -201,70 +175,5 @@ final class HostedClusterAccess implements ClusterAccess {
 
     private static String address(MySqlProcess engine, EngineAccess access) {
         return engine.isManaged() ? "127.0.0.1" : access.host();
-    }
-
-    @Override
-    public RoleView role() {
-        return host.role();
-    }
-
-    @Override
-    public Optional<MemberAddress> leaderAddress() {
-        return host.leaderAddress();
-    }
-
-    @Override
-    public List<MemberAddress> otherAddresses() {
-        return host.otherAddresses();
-    }
-
-    @Override
-    public Future<Channel> openStream(EventLoop loop, MemberAddress address) {
-        return host.openStream(loop, address);
-    }
-
-    @Override
-    public int nodeNumber() {
-        return host.nodeNumber();
-    }
-
-    @Override
-    public CommittedHistory history() {
-        return host.history();
-    }
-
-    @Override
-    public Optional<NodeHistory> nodeHistory() {
-        return host.nodeHistory();
-    }
-
-    @Override
-    public Optional<LogHistory> transactions() {
-        return host.transactions();
-    }
-
-    @Override
-    public CompletionStage<WriteFence> writeFence() {
-        return host.writeFence();
-    }
-
-    @Override
-    public Optional<RestoreFence> restoreFence() {
-        return host.restoreFence();
-    }
-
-    @Override
-    public Optional<String> writeRefusalReason() {
-        return host.writeRefusalReason();
-    }
-
-    @Override
-    public Optional<Duration> readRefusalDuration() {
-        return host.readRefusalDuration();
-    }
-
-    @Override
-    public Registration onChange(Consumer<RoleView> listener) {
-        return host.onChange(listener);
     }
 }

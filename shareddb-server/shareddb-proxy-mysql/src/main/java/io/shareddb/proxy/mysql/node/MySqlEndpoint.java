@@ -89,8 +89,8 @@ public final class MySqlEndpoint implements ClientEndpoint {
                 node.metrics(),
                 cluster::accountsSeq);
         this.watermark =
-                new AppliedWatermark(cluster.history(), initial.timeouts().ownWriteWait());
-        this.outcomes = new OutcomeResolver(cluster);
+                new AppliedWatermark(node.cluster().history(), initial.timeouts().ownWriteWait());
+        this.outcomes = new OutcomeResolver(node.cluster());
         IdleReaper idleReaper = new IdleReaper(initial, sessions, pool);
         EngineConnector connector = new EngineConnector();
         CommandExecutor.Shared shared = new CommandExecutor.Shared(
@@ -108,7 +108,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
         this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
         this.listener = new ClientListener(initial, sessions);
         idleReaper.start(listener.loops());
-        this.registration = cluster.onChange(this::roleChanged);
+        this.registration = node.cluster().onChange(this::roleChanged);
     }
 
     /**

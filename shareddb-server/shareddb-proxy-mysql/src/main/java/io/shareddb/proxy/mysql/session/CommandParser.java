@@ -143,7 +143,7 @@ final class CommandParser {
     }
 
     private Optional<ListenerCall> listenerCall() {
-        return session.cluster().statementListener().map(listener -> ListenerCall.of(listener, session));
+        return session.clusterAccess().statementListener().map(listener -> ListenerCall.of(listener, session));
     }
 
     /** Applies the decision of an embedder's listener, and lets {@code planner} take the resulting packet. */
