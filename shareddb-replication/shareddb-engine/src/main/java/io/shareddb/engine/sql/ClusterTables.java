@@ -6,13 +6,12 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.MetadataDialect.Failure;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.WorkerPools;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,15 +49,8 @@ final class ClusterTables implements AutoCloseable {
     ClusterTables(SqlConnections connections, MetadataDialect dialect) {
         this.dialect = dialect;
         this.connections = connections;
-        backgroundWriter = new ThreadPoolExecutor(
-                1,
-                1,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED_WRITES),
-                DaemonThreads.factory("cluster-tables"),
-                new ThreadPoolExecutor.DiscardPolicy());
-        backgroundWriter.allowCoreThreadTimeOut(true);
+        backgroundWriter = WorkerPools.create(1, MAX_QUEUED_WRITES, DaemonThreads.factory("cluster-tables"));
+        backgroundWriter.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /**

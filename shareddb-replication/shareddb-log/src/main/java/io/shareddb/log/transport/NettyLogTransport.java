@@ -19,6 +19,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.EventLoops;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.RefusalLog;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -106,14 +106,7 @@ public final class NettyLogTransport implements LogTransport {
         this.loop = group.next();
         this.thread = new LoopThread(loop);
         // TLS handshakes run on their own thread, so that unauthenticated clients cannot slow down the log thread.
-        this.handshakeExecutor = new ThreadPoolExecutor(
-                1,
-                1,
-                5,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_TLS_HANDSHAKES),
-                new DefaultThreadFactory("shareddb-tls-" + settings.self(), true));
-        handshakeExecutor.allowCoreThreadTimeOut(true);
+        this.handshakeExecutor = WorkerPools.create(1, MAX_TLS_HANDSHAKES, "shareddb-tls-" + settings.self());
         this.dnsExecutor = new ThreadPoolExecutor(
                 0,
                 MAX_LOOKUPS,

@@ -4,13 +4,12 @@ import io.shareddb.engine.monitor.ConnectionActivity;
 import io.shareddb.engine.monitor.EngineMetric;
 import io.shareddb.engine.monitor.StatusReader;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.WorkerPools;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineMonitor implements AutoCloseable {
     private final Supplier<Optional<StatusReader>> engine;
-    private final ExecutorService executor = new ThreadPoolExecutor(
-            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.factory("engine-monitor"));
+    private final ExecutorService executor = WorkerPools.create(1, WorkerPools.UNBOUNDED, DaemonThreads.factory("engine-monitor"));
     private final CachedQuery<Long, ConnectionActivity> connections =
             new CachedQuery<>(StatusReader::connections, Duration.ofMillis(500));
     private final CachedQuery<EngineMetric, Double> metrics =

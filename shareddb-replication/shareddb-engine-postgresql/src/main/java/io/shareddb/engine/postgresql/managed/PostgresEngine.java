@@ -22,8 +22,8 @@ import io.shareddb.engine.postgresql.wal.TimelineHistory;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.spi.EngineReplication;
-import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,8 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -87,7 +85,7 @@ final class PostgresEngine implements RelayEngine {
 
     private final SlotCopies slotCopies;
     private final AtomicBoolean slotsQueued = new AtomicBoolean();
-    private final Executor slotThread = newExecutor("shareddb-slots");
+    private final Executor slotThread = WorkerPools.create(1, WorkerPools.UNBOUNDED, "shareddb-slots");
     private final Object slotLock = new Object(); // Excludes a promotion and the work on the copies.
     private WalPosition copiedPosition = WalPosition.EMPTY; // Guarded by slotLock.
     private long copyDueNanos = System.nanoTime(); // Guarded by slotLock.
@@ -95,7 +93,7 @@ final class PostgresEngine implements RelayEngine {
 
     private record Primary(WalCapture capture, SlotRecorder slots) {}
 
-    private final Executor confirmer = newExecutor("shareddb-confirm");
+    private final Executor confirmer = WorkerPools.create(1, WorkerPools.UNBOUNDED, "shareddb-confirm");
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> nextConfirmation = new AtomicReference<>();
 
     PostgresEngine(ServerHome home, ServerSettings settings, EngineReplication.Context context) {
@@ -105,12 +103,6 @@ final class PostgresEngine implements RelayEngine {
         this.committed = new CommittedWal(context.history());
         this.wal = new WalDirectory(home.data());
         this.slotCopies = new SlotCopies(home.data(), committed);
-    }
-
-    /** Returns an executor that runs one task at a time. Its thread ends when it is idle. */
-    private static Executor newExecutor(String name) {
-        return new ThreadPoolExecutor(
-                0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.factory(name));
     }
 
     /** Starts the server as a standby, and blocks until it has replayed its own WAL up to {@code position}. */

@@ -3,14 +3,12 @@ package io.shareddb.proxy.mongodb.auth;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.ProxyHost;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 
 /** The proxy's own queries of this node's engine, and the threads that run them. Thread-safe. */
@@ -21,13 +19,7 @@ public final class LocalEngine implements AutoCloseable {
     private static final int MAX_QUEUED_TASKS = 10_000;
 
     private final ProxyHost host;
-    private final ExecutorService executor = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_QUEUED_TASKS),
-            DaemonThreads.factory("proxy-logins"));
+    private final ExecutorService executor = WorkerPools.create(THREADS, MAX_QUEUED_TASKS, DaemonThreads.factory("proxy-logins"));
 
     public LocalEngine(ProxyHost host) {
         this.host = host;

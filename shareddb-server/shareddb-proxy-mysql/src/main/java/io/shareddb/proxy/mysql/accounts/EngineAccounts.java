@@ -3,13 +3,13 @@ package io.shareddb.proxy.mysql.accounts;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -29,7 +29,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -139,20 +138,8 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         this.userFilter = userFilter;
         this.engine = engine;
         this.remoteLookup = remoteLookup;
-        executor = newExecutor("accounts");
-        remoteExecutor = newExecutor("accounts-elsewhere");
-    }
-
-    private static ThreadPoolExecutor newExecutor(String name) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED_LOOKUPS),
-                new DefaultThreadFactory(name, true));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        executor = WorkerPools.create(THREADS, MAX_QUEUED_LOOKUPS, "accounts");
+        remoteExecutor = WorkerPools.create(THREADS, MAX_QUEUED_LOOKUPS, "accounts-elsewhere");
     }
 
     /**

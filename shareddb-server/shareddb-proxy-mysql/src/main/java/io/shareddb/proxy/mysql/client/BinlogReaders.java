@@ -1,12 +1,10 @@
 package io.shareddb.proxy.mysql.client;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.log.io.WorkerPools;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** The threads that read the Raft log for a node's binlog readers. They are never interrupted. Thread-safe. */
 public final class BinlogReaders {
@@ -16,7 +14,7 @@ public final class BinlogReaders {
     private final Semaphore permits = new Semaphore(MAX_READERS);
     private final ThreadFactory threadFactory = new DefaultThreadFactory("binlog-reader", true);
     private final Executor lookups =
-            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(1000), threadFactory);
+            WorkerPools.create(1, 1000, threadFactory);
 
     /** Runs {@code dump} on a new thread. Returns false if the maximum number of readers is already running. */
     public boolean start(Runnable dump) {

@@ -1,13 +1,13 @@
 package io.shareddb.proxy.mysql.node;
 
 import io.netty.channel.Channel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.ReadEviction;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.CommitGate;
@@ -48,11 +48,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The MySQL endpoint of a node or of an embedded proxy. Thread-safe. */
@@ -71,7 +67,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
     private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
     private final ProxySession.Factory sessionFactory;
     private final ClientListener listener;
-    private final ExecutorService authExecutor = newAuthExecutor();
+    private final ExecutorService authExecutor = WorkerPools.create(1, 1000, "proxy-auth");
     private final Topology.Registration registration;
 
     MySqlEndpoint(
@@ -104,7 +100,8 @@ public final class MySqlEndpoint implements ClientEndpoint {
                 outcomes,
                 statistics,
                 memory,
-                newCheckExecutor());
+                // One thread bounds the heap usage of checks, and the budget for long statements bounds the queue.
+WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
         this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
         this.listener = new ClientListener(initial, sessions);
         idleReaper.start(listener.loops());
@@ -133,18 +130,6 @@ public final class MySqlEndpoint implements ClientEndpoint {
         return new MySqlEndpoint(config, cluster, gate, accounts, new FailedLogins(System::nanoTime));
     }
 
-    private static ExecutorService newAuthExecutor() {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1,
-                1,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(1000),
-                new DefaultThreadFactory("proxy-auth", true));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
-    }
-
     @Override
     public void listen() throws IOException {
         listener.listen(channel -> accept(channel, Origin.CLIENT));
@@ -162,15 +147,6 @@ public final class MySqlEndpoint implements ClientEndpoint {
 
     private void accept(Channel channel, Origin port) {
         new HandshakeHandler(node, auth, sessions, memory, sessionFactory, port).accept(channel);
-    }
-
-    /**
-     * Creates the executor for statement checks. A single thread bounds their heap usage, and the memory budget for
-     * long statements bounds the queue.
-     */
-    private static Executor newCheckExecutor() {
-        return new ThreadPoolExecutor(
-                0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
     }
 
     private void roleChanged(RoleView view) {

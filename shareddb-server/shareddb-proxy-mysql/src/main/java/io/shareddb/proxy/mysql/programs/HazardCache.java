@@ -2,18 +2,16 @@ package io.shareddb.proxy.mysql.programs;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Result;
+import io.shareddb.log.io.WorkerPools;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -44,8 +42,9 @@ public final class HazardCache {
             .maximumWeight(MAX_BYTES / Footprint.BYTES_PER_NAME)
             .weigher((Set<Footprint> statements, Entry entry) -> names(statements) + 2 * statements.size())
             .build();
-    private final ThreadPoolExecutor ordinaryChecks = newExecutor(2);
-    private final ThreadPoolExecutor largeChecks = newExecutor(1);
+    // Each session queues at most one task, and cancels it when it closes.
+    private final ThreadPoolExecutor ordinaryChecks = WorkerPools.create(2, WorkerPools.UNBOUNDED, "hazard-check");
+    private final ThreadPoolExecutor largeChecks = WorkerPools.create(1, WorkerPools.UNBOUNDED, "hazard-check");
     private final AtomicLong version = new AtomicLong();
     private volatile long changedNanos = System.nanoTime();
     private volatile long polledNanos = System.nanoTime() - VERSION_POLL_INTERVAL.toNanos();
@@ -59,18 +58,6 @@ public final class HazardCache {
             Supplier<List<String>> engineVersions, BiFunction<Set<EngineBug>, Set<Footprint>, Result> check) {
         this.engineVersions = engineVersions;
         this.check = check;
-    }
-
-    private static ThreadPoolExecutor newExecutor(int threads) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads,
-                threads,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(), // Each session queues at most one task, and cancels it when it closes.
-                new DefaultThreadFactory("hazard-check", true));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
     }
 
     private static int names(Set<Footprint> statements) {

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.programs;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.check.NameKey;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -8,6 +7,7 @@ import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.UsedNames;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StateUsage;
 import java.sql.SQLException;
@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,13 +53,8 @@ public final class StoredPrograms {
     private final BiPredicate<AdminSession, Long> awaitApplied;
     private volatile long ddlSeq;
     private volatile long changeSeq;
-    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // Each session queues at most one task and waits for it.
-            new DefaultThreadFactory("stored-programs", true));
+    // Each session queues at most one task and waits for it.
+    private final ThreadPoolExecutor executor = WorkerPools.create(THREADS, WorkerPools.UNBOUNDED, "stored-programs");
     private final AtomicLong version = new AtomicLong(1);
     private volatile long loadedVersion;
     private volatile long invalidVersion;
@@ -76,7 +70,6 @@ public final class StoredPrograms {
     public StoredPrograms(Supplier<Optional<DataSource>> engine, BiPredicate<AdminSession, Long> awaitApplied) {
         this.awaitApplied = awaitApplied;
         this.engine = engine;
-        executor.allowCoreThreadTimeOut(true);
     }
 
     /** Marks the catalog as stale, because the engine's programs may have changed. */

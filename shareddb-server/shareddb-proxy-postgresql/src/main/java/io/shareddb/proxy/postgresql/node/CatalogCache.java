@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.shareddb.engine.postgresql.catalog.StoredCode;
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.postgresql.sql.CatalogEffects;
 import java.sql.SQLException;
@@ -34,7 +35,7 @@ public final class CatalogCache implements AutoCloseable {
     private final CommittedHistory history;
     private final LocalEngine engine;
     private final ReadProgress progress;
-    private final ExecutorService loader = LocalEngine.newWorkers(1, "proxy-catalog");
+    private final ExecutorService loader = WorkerPools.create(1, LocalEngine.MAX_QUEUED, "proxy-catalog");
     private final AtomicLong generation = new AtomicLong();
     private final Map<String, CompletableFuture<CatalogEffects>> queued = new ConcurrentHashMap<>();
     private final Cache<String, Snapshot> snapshots = Caffeine.newBuilder()

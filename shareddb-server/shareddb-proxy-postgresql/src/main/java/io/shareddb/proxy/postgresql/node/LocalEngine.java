@@ -1,8 +1,8 @@
 package io.shareddb.proxy.postgresql.node;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.ProxyHost;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,11 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the operator's queries on this node's engine, away from the event loops. Thread-safe. */
 public final class LocalEngine implements AutoCloseable {
     private static final int THREADS = 4;
-    private static final int MAX_QUEUED = 2_000;
+    static final int MAX_QUEUED = 2_000;
     private static final int API_RESERVE = 8;
     private static final int MAX_SENDERS = 24;
 
@@ -36,7 +34,7 @@ public final class LocalEngine implements AutoCloseable {
     private final ProxyHost host;
     private final Semaphore senders = new Semaphore(MAX_SENDERS);
     private final AtomicInteger clientSessions = new AtomicInteger();
-    private final ThreadPoolExecutor workers = newWorkers(THREADS, "proxy-engine");
+    private final ThreadPoolExecutor workers = WorkerPools.create(THREADS, MAX_QUEUED, "proxy-engine");
     private volatile @Nullable PostgresServer cached; // The host's check of the process is too slow for each read.
 
     /** Converts the current row of a result. */
@@ -46,18 +44,6 @@ public final class LocalEngine implements AutoCloseable {
 
     LocalEngine(ProxyHost host) {
         this.host = host;
-    }
-
-    static ThreadPoolExecutor newWorkers(int threads, String name) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads,
-                threads,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED),
-                new DefaultThreadFactory(name, true));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
     }
 
     /** Runs a blocking task on {@code executor}. The result fails if the queue is full. */
