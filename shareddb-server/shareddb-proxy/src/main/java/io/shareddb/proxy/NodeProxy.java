@@ -11,17 +11,22 @@ public interface NodeProxy extends AutoCloseable {
     ClientEndpoint endpoint();
 
     /** Starts to observe the committed transactions. The node calls this method once, before it starts its log. */
-    void observe(LogHistory history);
+    default void observe(LogHistory history) {}
 
     /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
-    Optional<LoginProblem> loginProblem();
+    default Optional<LoginProblem> loginProblem() {
+        return Optional.empty();
+    }
 
     /**
-     * Returns the accounts of this node's engine that may match {@code user}. Blocks.
+     * Returns the accounts of this node's engine that may match {@code user}. Blocks. A family whose proxies ask
+     * the leader about logins returns none.
      *
      * @throws io.shareddb.engine.EngineException if the engine is not running or the query fails
      */
-    List<EngineAccount> findAccounts(String user);
+    default List<EngineAccount> findAccounts(String user) {
+        return List.of();
+    }
 
     /**
      * Sets a password on {@code engine}, which must be writable. Creates the account with all privileges if it does not

@@ -15,6 +15,6 @@ public final class MongoWireProtocol implements WireProtocol {
 
     @Override
     public NodeProxy create(ProxyConfig config, WireProtocol.LoginPolicy logins, ProxyHost host) {
-        return new MongoNodeProxy(ProxyNode.create(config, logins, host));
+        return new MongoProxy(ProxyNode.create(config, logins, host));
     }
 }

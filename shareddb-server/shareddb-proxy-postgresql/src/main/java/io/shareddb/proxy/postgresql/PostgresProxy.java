@@ -1,115 +1,70 @@
 package io.shareddb.proxy.postgresql;
 
 import io.netty.channel.Channel;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.role.Clients;
+import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.InitialLoader;
+import io.shareddb.proxy.NodeProxy;
 import io.shareddb.proxy.ProxyHost;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.core.ApiLogin;
-import io.shareddb.proxy.endpoint.Admission;
-import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.AbstractEndpoint;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.endpoint.SessionTable;
+import io.shareddb.proxy.postgresql.admin.PostgresAdminClient;
+import io.shareddb.proxy.postgresql.admin.PostgresInitialLoader;
+import io.shareddb.proxy.postgresql.admin.RolePasswords;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
-import io.shareddb.proxy.postgresql.node.Roles;
 import io.shareddb.proxy.postgresql.session.StateKind;
-import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
-/** The PostgreSQL endpoint of a node. Thread-safe. */
-final class PostgresProxy implements ClientEndpoint {
+/** The PostgreSQL proxy of a node. Thread-safe. */
+final class PostgresProxy extends AbstractEndpoint<SessionTable<ClientConnection>> implements NodeProxy {
     private static final int IDLE_CHECK_SECONDS = 2;
+    private static final List<String> PIN_LABELS = Arrays.stream(StateKind.values()).filter(StateKind::pins).map(StateKind::label).toList();
 
-    private final AtomicReference<ProxyConfig> config;
-    private final SessionTable<ClientConnection> connections;
-    private final ClientListener listener;
     private final ProxyNode node;
     private final Topology.Registration registration;
 
     PostgresProxy(ProxyConfig initial, WireProtocol.LoginPolicy logins, ProxyHost host) {
-        ProxyMetrics metrics = new ProxyMetrics(Arrays.stream(StateKind.values())
-                .filter(StateKind::pins)
-                .map(StateKind::label)
-                .toList());
-        this.config = new AtomicReference<>(initial);
-        this.connections = new SessionTable<>(new SecureRandom(), new Admission(config::get, metrics));
-        this.listener = new ClientListener(initial, connections);
+        super(State.create(initial, PIN_LABELS, SessionTable::new));
         this.node = ProxyNode.create(
-                config::get, logins, host, metrics, listener.loops().next());
+                currentConfig::get, logins, host, metrics(), loops().next());
         this.registration = host.onChange(role -> {
             node.roleChanged();
-            connections.forEach(ClientConnection::roleChanged);
+            sessions.forEach(ClientConnection::roleChanged);
         });
-        var unused = listener.loops()
+        var unused = loops()
                 .scheduleAtFixedRate(
-                        () -> connections.forEach(connection -> connection.checkIdle(System.nanoTime(), false)),
+                        () -> sessions.forEach(connection -> connection.checkIdle(System.nanoTime(), false)),
                         IDLE_CHECK_SECONDS,
                         IDLE_CHECK_SECONDS,
                         TimeUnit.SECONDS);
     }
 
-    /** Returns the credentials with which this node's management API logs in to this proxy. */
-    ApiLogin apiLogin() {
-        return node.api();
-    }
-
-    Roles roles() {
-        return node.roles();
-    }
-
     @Override
-    public void listen() throws IOException {
-        listener.listen(channel -> ClientConnection.accept(node, connections, channel, Origin.CLIENT));
-    }
-
-    @Override
-    public void acceptTunnel(Channel tunnel) {
-        listener.acceptTunnel(tunnel, stream -> ClientConnection.accept(node, connections, stream, Origin.PEER));
-    }
-
-    /** Returns the loopback port for the management API. Like the client port, it serves nothing during startup. */
-    InetSocketAddress apiAddress() {
-        return listener.apiAddress(
-                listener.whileListening(channel -> ClientConnection.accept(node, connections, channel, Origin.API)));
-    }
-
-    @Override
-    public int port() {
-        return listener.port();
-    }
-
-    @Override
-    public void reconfigure(ProxyConfig other) {
-        config.updateAndGet(previous -> previous.toBuilder()
-                .limits(other.limits())
-                .timeouts(other.timeouts())
-                .consistency(other.consistency())
-                .build());
+    protected void accept(Channel channel, Origin origin) {
+        ClientConnection.accept(node, sessions, channel, origin);
     }
 
     @Override
     public Clients clients() {
-        return new SessionClients(connections, node.metrics());
-    }
-
-    @Override
-    public int clientCount() {
-        return connections.clientCount();
+        return new SessionClients(sessions, node.metrics());
     }
 
     @Override
     public SessionMonitor monitor() {
-        return new PostgresSessionMonitor(connections, node.roles());
+        return new PostgresSessionMonitor(sessions, node.roles());
     }
 
     @Override
@@ -118,14 +73,34 @@ final class PostgresProxy implements ClientEndpoint {
     }
 
     @Override
-    public ProxyMetrics metrics() {
-        return node.metrics();
+    public ClientEndpoint endpoint() {
+        return this;
+    }
+
+    @Override
+    public Optional<LoginProblem> loginProblem() {
+        return node.roles().isLockedOut() ? Optional.of(LoginProblem.NO_USABLE_ACCOUNT) : Optional.empty();
+    }
+
+    @Override
+    public boolean resetPassword(EngineProcess engine, String account, String password) {
+        return RolePasswords.reset(PostgresServer.of(engine), account, password);
+    }
+
+    @Override
+    public InitialLoader initialLoader() {
+        return new PostgresInitialLoader(apiAddress(), node.api());
+    }
+
+    @Override
+    public AdminClient newAdminClient(AdminClient.NodeNames names) {
+        return new PostgresAdminClient(apiAddress(), node.api(), names, node.host());
     }
 
     @Override
     public void close() {
         registration.close();
-        listener.close();
+        super.close();
         node.close();
     }
 }

@@ -14,6 +14,6 @@ public final class PostgresWireProtocol implements WireProtocol {
 
     @Override
     public NodeProxy create(ProxyConfig config, WireProtocol.LoginPolicy logins, ProxyHost host) {
-        return new PostgresNodeProxy(config, logins, host);
+        return new PostgresProxy(config, logins, host);
     }
 }

@@ -9,7 +9,6 @@ import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.WorkerPools;
 import io.shareddb.protocol.auth.AuthWorker;
-import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.Topology;
@@ -19,8 +18,7 @@ import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
-import io.shareddb.proxy.endpoint.Admission;
-import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.AbstractEndpoint;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.mysql.auth.Accounts;
@@ -39,26 +37,21 @@ import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
-import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** The MySQL endpoint of a node or of an embedded proxy. Thread-safe. */
-public final class MySqlEndpoint implements ClientEndpoint {
+public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
     private static final int MAX_DIGESTS = 1_000;
 
-    private final AtomicReference<ProxyConfig> config;
     private final ProxyNode node;
     private final Authentication auth;
-    private final SessionRegistry sessions;
     private final BackendPool pool;
     private final AppliedWatermark watermark;
     private final OutcomeResolver outcomes;
@@ -66,19 +59,17 @@ public final class MySqlEndpoint implements ClientEndpoint {
             new StatementStatistics(MAX_DIGESTS, StatementDigest::of, System::currentTimeMillis);
     private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
     private final ProxySession.Factory sessionFactory;
-    private final ClientListener listener;
     private final ExecutorService authExecutor = WorkerPools.create(1, 1000, "proxy-auth");
     private final Topology.Registration registration;
 
     MySqlEndpoint(
             ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, FailedLogins failedLogins) {
+        super(State.create(initial, StateKind.pinLabels(), SessionRegistry::new));
         SecureRandom random = new SecureRandom();
-        this.config = new AtomicReference<>(initial);
         this.node =
-                new ProxyNode(config::get, cluster, new EngineCache(cluster), new ProxyMetrics(StateKind.pinLabels()));
+                new ProxyNode(currentConfig::get, cluster, new EngineCache(cluster), metrics());
         this.auth = new Authentication(
                 accounts, ApiLogin.create(random), failedLogins, new AuthWorker(authExecutor), random);
-        this.sessions = new SessionRegistry(random, new Admission(config::get, node.metrics()));
         this.pool = new BackendPool(
                 Collections.min(List.of(initial.timeouts().engineIdle(), IdleReaper.SHORTAGE_DELAY))
                         .dividedBy(2),
@@ -103,8 +94,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
                 // One thread bounds the heap usage of checks, and the budget for long statements bounds the queue.
 WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
         this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
-        this.listener = new ClientListener(initial, sessions);
-        idleReaper.start(listener.loops());
+        idleReaper.start(loops());
         this.registration = node.cluster().onChange(this::roleChanged);
     }
 
@@ -131,21 +121,7 @@ WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
     }
 
     @Override
-    public void listen() throws IOException {
-        listener.listen(channel -> accept(channel, Origin.CLIENT));
-    }
-
-    @Override
-    public void acceptTunnel(Channel tunnel) {
-        listener.acceptTunnel(tunnel, stream -> accept(stream, Origin.PEER));
-    }
-
-    /** Returns the loopback port for the management API. Like the client port, it serves nothing during startup. */
-    InetSocketAddress apiAddress() {
-        return listener.apiAddress(listener.whileListening(channel -> accept(channel, Origin.API)));
-    }
-
-    private void accept(Channel channel, Origin port) {
+    protected void accept(Channel channel, Origin port) {
         new HandshakeHandler(node, auth, sessions, memory, sessionFactory, port).accept(channel);
     }
 
@@ -159,20 +135,6 @@ WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
             watermark.engineLost();
         }
         sessions.forEach(SessionHandle::roleChanged);
-    }
-
-    @Override
-    public void reconfigure(ProxyConfig other) {
-        config.updateAndGet(previous -> previous.toBuilder()
-                .limits(other.limits())
-                .timeouts(other.timeouts())
-                .consistency(other.consistency())
-                .build());
-    }
-
-    @Override
-    public int port() {
-        return listener.port();
     }
 
     /** Returns the credentials with which this node's management API logs in to this proxy. */
@@ -208,16 +170,6 @@ WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
         return statistics;
     }
 
-    @Override
-    public ProxyMetrics metrics() {
-        return node.metrics();
-    }
-
-    @Override
-    public int clientCount() {
-        return sessions.clientCount();
-    }
-
     /** Returns the number of client and peer sessions, including those that are still logging in. */
     public int sessionCount() {
         return sessions.all().size();
@@ -227,7 +179,7 @@ WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
     public void close() {
         registration.close();
         outcomes.close();
-        listener.close();
+        super.close();
         authExecutor.shutdownNow();
     }
 }

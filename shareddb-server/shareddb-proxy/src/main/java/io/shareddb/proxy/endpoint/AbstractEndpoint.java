@@ -12,16 +12,23 @@ import io.shareddb.log.tls.PendingConnections;
 import io.shareddb.log.transport.ChannelHandover;
 import io.shareddb.log.transport.Multiplexer;
 import io.shareddb.log.transport.WindowBudget;
+import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,16 +37,20 @@ import org.slf4j.LoggerFactory;
 /**
  * The entrances of a proxy and the event loops of its sessions. Clients and the management API have a port each, and
  * other nodes use tunnels. Thread-safe.
+ *
+ * @param <T> the type of the session table
  */
-public final class ClientListener implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ClientListener.class);
+public abstract class AbstractEndpoint<T extends SessionTable<?>> implements ClientEndpoint {
+    private static final Logger log = LoggerFactory.getLogger(AbstractEndpoint.class);
     // The kernel's socket buffer, or the window of a stream, absorbs larger bursts.
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(8 << 10, 32 << 10);
     private static final int BACKLOG = 1024;
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(3);
 
-    private final ProxyConfig config;
-    private final SessionTable<?> sessions;
+    protected final AtomicReference<ProxyConfig> currentConfig;
+    protected final T sessions;
+    private final ProxyConfig initial;
+    private final ProxyMetrics metrics;
     private final EventLoopGroup loops;
     private final Queue<EventLoop> tunnelLoops = new ArrayDeque<>(); // guarded by itself
     private final WindowBudget windows = new WindowBudget(Runtime.getRuntime().maxMemory() / 32);
@@ -47,37 +58,49 @@ public final class ClientListener implements AutoCloseable {
     private @Nullable InetSocketAddress apiAddress; // guarded by this
     private volatile boolean closed; // written under this
 
+    /** The state that an endpoint shares with its sessions. */
+    public record State<T>(AtomicReference<ProxyConfig> config, ProxyMetrics metrics, T sessions) {
+        /** Creates the state of a proxy whose sessions can be pinned for the reasons in {@code pinLabels}. */
+        public static <T> State<T> create(
+                ProxyConfig initial, List<String> pinLabels, BiFunction<SecureRandom, Admission, T> newTable) {
+            AtomicReference<ProxyConfig> config = new AtomicReference<>(initial);
+            ProxyMetrics metrics = new ProxyMetrics(pinLabels);
+            return new State<>(config, metrics, newTable.apply(new SecureRandom(), new Admission(config::get, metrics)));
+        }
+    }
+
     /** Starts the event loops. The port stays closed until {@link #listen}. */
-    public ClientListener(ProxyConfig config, SessionTable<?> sessions) {
-        this.config = config;
-        this.sessions = sessions;
-        this.loops = EventLoops.start(config.eventLoops(), "proxy");
+    protected AbstractEndpoint(State<T> state) {
+        this.currentConfig = state.config();
+        this.sessions = state.sessions();
+        this.metrics = state.metrics();
+        this.initial = Objects.requireNonNull(currentConfig.get());
+        this.loops = EventLoops.start(initial.eventLoops(), "proxy");
         loops.forEach(loop -> tunnelLoops.add((EventLoop) loop));
     }
 
-    public EventLoopGroup loops() {
+    /** Starts a session for a new connection or stream. Runs on the channel's event loop. */
+    protected abstract void accept(Channel channel, Origin origin);
+
+    protected final EventLoopGroup loops() {
         return loops;
     }
 
-    /**
-     * Opens the port, unless it is already open or this listener is closed.
-     *
-     * @param acceptor receives each new connection on its event loop
-     * @throws IOException if the address is not available; the message names it
-     */
-    public synchronized void listen(Consumer<Channel> acceptor) throws IOException {
+    @Override
+    public synchronized void listen() throws IOException {
         if (listener == null && !closed) {
-            var pending = new PendingConnections(config.limits().maxUnauthenticated());
-            Channel bound = bind(
-                    config.host(),
-                    config.port(),
+            var pending = new PendingConnections(initial.limits().maxUnauthenticated());
+            Consumer<Channel> acceptor = channel -> accept(channel, Origin.CLIENT);
+Channel bound = bind(
+                    initial.host(),
+                    initial.port(),
                     channel ->
                             ProxyProtocol.accept(channel, sessions.admission().config(), pending, acceptor));
             listener = bound;
             log.info(
                     "listening for clients: address={} maxConnections={} sockets={}",
                     bound.localAddress(),
-                    config.limits().maxConnections(),
+                    initial.limits().maxConnections(),
                     EventLoops.transportName(loops));
         }
     }
@@ -86,15 +109,20 @@ public final class ClientListener implements AutoCloseable {
      * Returns the port on 127.0.0.1 for the management API, which the first call opens. The separate port identifies
      * the API's connections before their login, when the client port may have no slot left.
      */
-    public synchronized InetSocketAddress apiAddress(Consumer<Channel> acceptor) {
+    public synchronized InetSocketAddress apiAddress() {
         try {
             if (apiAddress == null) {
-                apiAddress = (InetSocketAddress) bind("127.0.0.1", 0, acceptor).localAddress();
+                apiAddress = (InetSocketAddress) bind("127.0.0.1", 0, this::acceptApi).localAddress();
             }
             return apiAddress;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Accepts a connection of the management API. Like the client port, it serves nothing during startup. */
+    protected void acceptApi(Channel channel) {
+        acceptIfListening(channel, Origin.API);
     }
 
     private Channel bind(String host, int port, Consumer<Channel> acceptor) throws IOException {
@@ -126,14 +154,13 @@ public final class ClientListener implements AutoCloseable {
     /**
      * Moves a tunnel to the proxy's event loops, so that sessions cannot delay the cluster port. Its streams are
      * refused while the client port is closed.
-     *
-     * @param acceptor receives each new stream on its event loop
      */
-    public void acceptTunnel(Channel tunnel, Consumer<Channel> acceptor) {
-        Consumer<Channel> whileOpen = whileListening(stream -> {
+    @Override
+    public void acceptTunnel(Channel tunnel) {
+        Consumer<Channel> whileOpen = stream -> {
             stream.config().setWriteBufferWaterMark(WATER_MARK);
-            acceptor.accept(stream);
-        });
+            acceptIfListening(stream, Origin.PEER);
+        };
         ChannelHandover.move(tunnel, nextTunnelLoop(), () -> Multiplexer.serve(tunnel, windows, whileOpen));
     }
 
@@ -145,22 +172,38 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /** Returns an acceptor that closes new connections unless the client port is open. */
-    public Consumer<Channel> whileListening(Consumer<Channel> acceptor) {
-        return channel -> {
-            if (listener == null || closed) {
-                var unused = channel.close();
-            } else {
-                acceptor.accept(channel);
-            }
-        };
+    private void acceptIfListening(Channel channel, Origin origin) {
+        if (listener == null || closed) {
+            var unused = channel.close();
+        } else {
+            accept(channel, origin);
+        }
     }
 
-    /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */
+    @Override
+    public void reconfigure(ProxyConfig other) {
+        currentConfig.updateAndGet(previous -> previous.toBuilder()
+                .limits(other.limits())
+                .timeouts(other.timeouts())
+                .consistency(other.consistency())
+                .build());
+    }
+
+    @Override
+    public int clientCount() {
+        return sessions.clientCount();
+    }
+
+    @Override
+    public final ProxyMetrics metrics() {
+        return metrics;
+    }
+
+    @Override
     public synchronized int port() {
         Channel bound = listener;
-        return config.port() != 0 || bound == null
-                ? config.port()
+        return initial.port() != 0 || bound == null
+                ? initial.port()
                 : ((InetSocketAddress) bound.localAddress()).getPort();
     }
 
