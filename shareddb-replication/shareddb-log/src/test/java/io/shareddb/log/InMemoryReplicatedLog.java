@@ -297,29 +297,8 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
 
     @Override
     public LogTimings timings() {
-        return new LogTimings() {
-            private final Histogram none = new Histogram(2);
-
-            @Override
-            public Histogram queue() {
-                return none;
-            }
-
-            @Override
-            public Histogram write() {
-                return none;
-            }
-
-            @Override
-            public Histogram sync() {
-                return none;
-            }
-
-            @Override
-            public Histogram quorum() {
-                return none;
-            }
-        };
+        Histogram none = new Histogram(2);
+        return new LogTimings(none, none, none, none);
     }
 
     @Override

@@ -364,7 +364,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
 
     @Override
     public LogTimings timings() {
-        return timings;
+        return timings.snapshot();
     }
 
     /**

@@ -7,7 +7,6 @@ import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.CaptureDialect;
-import io.shareddb.engine.role.StageTimings;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
@@ -57,7 +56,7 @@ public final class Capture implements AutoCloseable {
     private final EventLoop loop;
     private final Consumer<Throwable> onTerminated;
     private final EpochWriter<CapturedTransaction> writer;
-    private final StageTimings timings = new StageTimings();
+    private final CommitTimings timings = new CommitTimings();
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
 
     // Event loop only.

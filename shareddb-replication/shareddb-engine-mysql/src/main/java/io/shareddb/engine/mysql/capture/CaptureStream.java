@@ -6,10 +6,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.mysql.capture.StreamDecoder.EventSink;
 import io.shareddb.engine.mysql.flavor.TransactionFramer;
 import io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole;
-import io.shareddb.engine.role.StageTimings;
 import io.shareddb.log.history.Fragment;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
@@ -30,7 +30,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     private final Channel channel;
     private final TransactionFramer framer;
     private final Clock clock;
-    private final StageTimings timings;
+    private final CommitTimings timings;
     private final StreamDecoder decoder = new StreamDecoder(this);
     private final BinlogOffsetTracker offsetTracker = new BinlogOffsetTracker();
     private final TransactionAssembler assembler;
@@ -71,7 +71,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
             Channel channel,
             TransactionFramer framer,
             Clock clock,
-            StageTimings timings) {
+            CommitTimings timings) {
         this.connectionNumber = connectionNumber;
         this.listener = listener;
         this.channel = channel;

@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
-import io.shareddb.engine.role.StageTimings;
 import io.shareddb.log.history.Fragment;
 import java.nio.ByteBuffer;
 import java.time.Clock;
@@ -63,7 +63,7 @@ class CaptureStreamTest {
                 channel,
                 FLAVOR.capture().framer(FLAVOR.parsePosition("0-1-4")),
                 Clock.systemUTC(),
-                new StageTimings());
+                new CommitTimings());
         channel.pipeline().addLast(stream.decoder(), stream);
         for (String payload : TRANSACTION) {
             byte[] bytes = ByteBufUtil.decodeHexDump(payload);

@@ -27,7 +27,6 @@ import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.role.CaptureSessionFactory;
-import io.shareddb.engine.role.StageTimings;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.spi.EngineConfig;
@@ -75,7 +74,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     private final Path socket;
     private final boolean throttles;
     private final LastGoodOptions lastGoodOptions;
-    private final StageTimings timings = new StageTimings();
+    private final CommitTimings timings = new CommitTimings();
     private final Object dataLock = new Object(); // Excludes a start, a wipe and the creation of the first database.
 
     private volatile EngineReplication.@Nullable Context context;

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wal.DataImage;
@@ -17,7 +18,6 @@ import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
 import io.shareddb.engine.postgresql.wire.Message;
-import io.shareddb.engine.role.StageTimings;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.history.EpochWriter;
 import io.shareddb.log.history.Fragment;
@@ -64,7 +64,7 @@ public final class WalCapture implements AutoCloseable {
     private static final int HORIZON_LEASE_SECONDS = 5;
 
     private final EventLoop loop;
-    private final StageTimings timings;
+    private final CommitTimings timings;
     private final EpochWriter<Ticket> writer;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Semaphore changes = new Semaphore(0); // Wakes the one thread that may be waiting.
@@ -78,7 +78,7 @@ public final class WalCapture implements AutoCloseable {
 
     private record Horizon(long xid, long receivedNanos) {}
 
-    public WalCapture(EngineReplication.Context context, StageTimings timings) {
+    public WalCapture(EngineReplication.Context context, CommitTimings timings) {
         this.loop = context.logLoop().next();
         this.timings = timings;
         this.writer = new EpochWriter<>(context.log(), context.history(), new CommitListener());

@@ -3,7 +3,7 @@ package io.shareddb.engine.postgresql.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.shareddb.engine.role.StageTimings;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
@@ -27,7 +27,7 @@ class WalCaptureTest {
                     new InMemoryReplicatedLog(Runnable::run),
                     history,
                     channel.eventLoop());
-            WalCapture capture = new WalCapture(context, new StageTimings());
+            WalCapture capture = new WalCapture(context, new CommitTimings());
             CompletableFuture<Boolean> waiting = capture.whenAcknowledged(100);
             assertThat(waiting).isNotDone();
 
