@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role.loop;
 
+import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.history.LeadershipListener;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
 
 /**
  * An append-only file of index records. Not thread-safe.
@@ -32,19 +33,12 @@ final class CheckpointFile implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Receives the records of a file in order. */
-    interface Visitor {
-        void onHeader(EpochHeader header);
-
-        void onCheckpoint(Checkpoint checkpoint);
-    }
-
     /**
      * Reads records until the end of the file or the first corrupt record.
      *
      * @return the length of the valid part of the file, in bytes
      */
-    static long read(Path file, Visitor visitor) throws IOException {
+    static long read(Path file, Consumer<EpochHeader> onHeader, Consumer<Checkpoint> onCheckpoint) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
         int validBytes = 0;
         while (content.remaining() >= PREFIX_BYTES) {
@@ -54,7 +48,7 @@ final class CheckpointFile implements AutoCloseable {
                 break;
             }
             ByteBuffer body = content.slice(content.position(), length);
-            if (Checksums.crc32c(body) != checksum || !visit(body, visitor)) {
+            if (Checksums.crc32c(body) != checksum || !visit(body, onHeader, onCheckpoint)) {
                 break;
             }
             content.position(content.position() + length);
@@ -63,14 +57,14 @@ final class CheckpointFile implements AutoCloseable {
         return validBytes;
     }
 
-    private static boolean visit(ByteBuffer body, Visitor visitor) {
+    private static boolean visit(ByteBuffer body, Consumer<EpochHeader> onHeader, Consumer<Checkpoint> onCheckpoint) {
         try {
             FieldReader reader = new FieldReader(body);
             int kind = reader.int1();
             if (kind == KIND_EPOCH) {
-                visitor.onHeader(EpochHeader.read(reader));
+                onHeader.accept(EpochHeader.read(reader));
             } else if (kind == KIND_CHECKPOINT) {
-                visitor.onCheckpoint(Checkpoint.read(reader));
+                onCheckpoint.accept(Checkpoint.read(reader));
             }
             return kind == KIND_EPOCH || kind == KIND_CHECKPOINT;
         } catch (LogCorruptException e) {

@@ -96,17 +96,7 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     private synchronized void load(Path file) throws IOException {
-        long validBytes = CheckpointFile.read(file, new CheckpointFile.Visitor() {
-            @Override
-            public void onHeader(EpochHeader header) {
-                headers.put(GenerationKey.of(header), header);
-            }
-
-            @Override
-            public void onCheckpoint(Checkpoint checkpoint) {
-                addInMemory(checkpoint);
-            }
-        });
+        long validBytes = CheckpointFile.read(file, header -> headers.put(GenerationKey.of(header), header), this::addInMemory);
         if (validBytes < Files.size(file)) {
             log.warn("index file {} is damaged after {} bytes: ignoring the rest", file, validBytes);
             CheckpointFile.openForAppend(file, validBytes).close();

@@ -1,5 +1,6 @@
 package io.shareddb.log.history;
 
+import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;

@@ -1,6 +1,7 @@
 package io.shareddb.log.history;
 
 import io.shareddb.log.InMemoryReplicatedLog;
+import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.FakeCodec;

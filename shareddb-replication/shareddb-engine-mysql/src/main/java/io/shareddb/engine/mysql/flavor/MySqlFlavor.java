@@ -16,7 +16,7 @@ public abstract class MySqlFlavor implements EngineFamily {
             CaptureDialect capture,
             RelayDialect relay,
             SessionDialect sessions,
-            ActivityDialect activity,
+            ActivityReader activity,
             AccountDialect accounts,
             StatementPolicy statements,
             DdlDialect ddl) {}
@@ -43,8 +43,8 @@ public abstract class MySqlFlavor implements EngineFamily {
         return dialects.sessions();
     }
 
-    /** Returns the dialect for reading the activity of connections. */
-    public final ActivityDialect activity() {
+    /** Returns the reader for the activity of connections. */
+    public final ActivityReader activity() {
         return dialects.activity();
     }
 

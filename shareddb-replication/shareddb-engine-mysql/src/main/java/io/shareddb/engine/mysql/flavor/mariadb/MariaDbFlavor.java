@@ -1,9 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.EngineState;
-import io.shareddb.engine.mysql.admin.ActivityReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
-import io.shareddb.engine.mysql.flavor.ActivityDialect;
+import io.shareddb.engine.mysql.flavor.ActivityReader;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
@@ -49,7 +48,7 @@ public final class MariaDbFlavor extends MySqlFlavor {
                     + " address) AS networks)"),
             Optional.empty());
 
-    private static final ActivityDialect ACTIVITY = new ActivityReader(
+    private static final ActivityReader ACTIVITY = new ActivityReader(
             "EXAMINED_ROWS",
             statement -> ActivityReader.readWaits(
                     statement, "SELECT requesting_trx_id, blocking_trx_id FROM information_schema.INNODB_LOCK_WAITS"));

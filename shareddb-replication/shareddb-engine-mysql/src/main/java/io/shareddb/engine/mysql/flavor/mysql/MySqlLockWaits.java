@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.engine.mysql.admin.ActivityReader;
-import io.shareddb.engine.mysql.admin.ActivityReader.Wait;
+import io.shareddb.engine.mysql.flavor.ActivityReader;
+import io.shareddb.engine.mysql.flavor.ActivityReader.Wait;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,9 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineState;
-import io.shareddb.engine.mysql.admin.ActivityReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
-import io.shareddb.engine.mysql.flavor.ActivityDialect;
+import io.shareddb.engine.mysql.flavor.ActivityReader;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
@@ -59,7 +58,7 @@ public final class OracleMySqlFlavor extends MySqlFlavor {
     private static final AccountDialect ACCOUNTS = new AccountDialect(
             Optional.of("SET SESSION print_identified_with_as_hex=1"), Optional.empty(), Optional.of(SYSTEM_ROLE));
 
-    private static final ActivityDialect ACTIVITY = new ActivityReader("NULL", new MySqlLockWaits());
+    private static final ActivityReader ACTIVITY = new ActivityReader("NULL", new MySqlLockWaits());
 
     private static final Dialects DIALECTS = new Dialects(
             new MySqlCaptureDialect(),

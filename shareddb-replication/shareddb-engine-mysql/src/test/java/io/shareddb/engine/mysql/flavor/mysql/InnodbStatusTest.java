@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.engine.mysql.admin.ActivityReader.Wait;
+import io.shareddb.engine.mysql.flavor.ActivityReader.Wait;
 import io.shareddb.engine.mysql.flavor.mysql.MySqlLockWaits.InnodbStatus;
 import org.junit.jupiter.api.Test;
 

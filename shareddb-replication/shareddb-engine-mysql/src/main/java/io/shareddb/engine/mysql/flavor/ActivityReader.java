@@ -1,8 +1,7 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.flavor;
 
 import io.shareddb.engine.monitor.ConnectionActivity;
 import io.shareddb.engine.monitor.ConnectionActivity.OpenTransaction;
-import io.shareddb.engine.mysql.flavor.ActivityDialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,7 +18,7 @@ import java.util.Objects;
  * @param rowsReadColumn the {@code PROCESSLIST} column with the number of rows read, or {@code NULL} if there is none
  * @param locks reads the lock waits between transactions; called only while a transaction is waiting
  */
-public record ActivityReader(String rowsReadColumn, LockWaits locks) implements ActivityDialect {
+public record ActivityReader(String rowsReadColumn, LockWaits locks) {
     private static final int QUERY_TIMEOUT_SECONDS = 2;
 
     private static final String TRANSACTIONS = "SELECT trx_id, trx_mysql_thread_id,"
@@ -43,7 +42,10 @@ public record ActivityReader(String rowsReadColumn, LockWaits locks) implements 
 
     private record Transaction(long connection, OpenTransaction state) {}
 
-    @Override
+    /**
+     * Returns the activity of all connections. {@code administration} must have the privilege to see them, and is not
+     * closed. Blocks.
+     */
     public List<ConnectionActivity> read(Connection administration) throws SQLException {
         try (Statement statement = administration.createStatement()) {
             statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
