@@ -1,12 +1,10 @@
 package io.shareddb.cluster.member;
 
+import io.shareddb.log.io.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.SCrypt;
 
 /**
@@ -71,7 +69,7 @@ public final class ClusterSecret {
         byte[] text = secret.getBytes(StandardCharsets.UTF_8);
         byte[] salt = (SALT_PREFIX + clusterName).getBytes(StandardCharsets.UTF_8);
         pseudoRandomKey = RANDOM_KEY.matcher(secret).matches()
-                ? hmacSha256(salt, text)
+                ? Sha256.hmac(salt, text)
                 : SCrypt.generate(text, salt, COST, BLOCK_SIZE, PASSES, KEY_BYTES);
     }
 
@@ -88,17 +86,7 @@ public final class ClusterSecret {
         byte[] block = new byte[label.length + 1];
         System.arraycopy(label, 0, block, 0, label.length);
         block[label.length] = 1; // HKDF-Expand: the first and only block
-        return hmacSha256(pseudoRandomKey, block);
-    }
-
-    private static byte[] hmacSha256(byte[] key, byte[] message) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac.doFinal(message);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("HmacSHA256 is unavailable", e);
-        }
+        return Sha256.hmac(pseudoRandomKey, block);
     }
 
     @Override

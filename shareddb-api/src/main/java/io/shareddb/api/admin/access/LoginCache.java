@@ -6,9 +6,9 @@ import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
+import io.shareddb.log.io.Sha256;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +64,7 @@ public final class LoginCache {
     private final LongSupplier nanoClock;
     private final List<InetAddress> checking = new ArrayList<>(); // Guarded by itself.
     private final Map<List<Object>, CompletableFuture<Scope>> inFlight = new ConcurrentHashMap<>();
-    private final SecretKeySpec hmacKey; // Cache keys are HMACs, so the cache keeps no password in memory.
+    private final byte[] hmacKey = new byte[32]; // Cache keys are HMACs, so the cache keeps no password in memory.
 
     private final Map<String, Entry> entries = boundedMap();
     private final Map<InetAddress, Long> failedNanos = boundedMap();
@@ -79,9 +77,7 @@ public final class LoginCache {
     public LoginCache(DatabaseAccounts accounts, LongSupplier nanoClock) {
         this.accounts = accounts;
         this.nanoClock = nanoClock;
-        byte[] random = new byte[32];
-        new SecureRandom().nextBytes(random);
-        hmacKey = new SecretKeySpec(random, "HmacSHA256");
+        new SecureRandom().nextBytes(hmacKey);
     }
 
     private static <K, V> Map<K, V> boundedMap() {
@@ -202,12 +198,6 @@ public final class LoginCache {
     }
 
     private String hmac(String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(hmacKey);
-            return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("HmacSHA256 is part of every JDK", e);
-        }
+        return HexFormat.of().formatHex(Sha256.hmac(hmacKey, text.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.log.tls;
 
+import io.shareddb.log.io.Sha256;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -16,8 +17,6 @@ import java.security.spec.ECPublicKeySpec;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.jce.ECNamedCurveTable;
 import org.bouncycastle.jce.spec.ECNamedCurveParameterSpec;
@@ -72,13 +71,11 @@ final class ClusterCa {
      * Derives a private key that is uniform in 1 to n - 1 by taking the first candidate in that range (FIPS 186-5,
      * A.2.2).
      */
-    private static BigInteger derivePrivateScalar(byte[] secret) throws GeneralSecurityException {
-        Mac mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(secret, "HmacSHA256"));
+    private static BigInteger derivePrivateScalar(byte[] secret) {
         for (int candidate = 0; ; candidate++) {
             BigInteger scalar = new BigInteger(
                     1,
-                    mac.doFinal(
+                    Sha256.hmac(secret, 
                             ByteBuffer.allocate(Integer.BYTES).putInt(candidate).array()));
             if (scalar.signum() > 0 && scalar.compareTo(P256.getN()) < 0) {
                 return scalar;

@@ -19,10 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -214,7 +212,7 @@ final class BackupCommands {
                     in.transferTo(out);
                 }
             }
-            if (!sha256(partialFile).equals(manifest.path("sha256").asText())) {
+            if (!Sha256.hex(Files.newInputStream(partialFile)).equals(manifest.path("sha256").asText())) {
                 Files.delete(partialFile);
                 throw new IOException(
                         "the downloaded file does not match the backup's checksum and was deleted. Run the"
@@ -223,13 +221,6 @@ final class BackupCommands {
             Files.move(partialFile, target, StandardCopyOption.REPLACE_EXISTING);
             output.printMessage(manifest, target.toString());
             return ExitCodes.OK;
-        }
-
-        private static String sha256(Path file) throws IOException {
-            try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), Sha256.newDigest())) {
-                in.transferTo(OutputStream.nullOutputStream());
-                return HexFormat.of().formatHex(in.getMessageDigest().digest());
-            }
         }
     }
 

@@ -1,22 +1,14 @@
 package io.shareddb.proxy.continuity;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.log.io.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** A SHA-256 hash of the parts of an answer on which a client may act. Not thread-safe. */
 public final class AnswerDigest {
-    private final MessageDigest hash;
-
-    public AnswerDigest() {
-        try {
-            hash = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
+    private final MessageDigest hash = Sha256.newDigest();
 
     /** Adds the readable bytes. The buffer stays the caller's, and its indexes do not change. */
     public void add(ByteBuf bytes) {

@@ -33,10 +33,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -291,11 +289,7 @@ public final class Rebuild {
     }
 
     private String sha256(Path file, Backup backup) throws IOException {
-        try (DigestInputStream in =
-                new DigestInputStream(observe(file, "checking " + backup.id()), Sha256.newDigest())) {
-            in.transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(in.getMessageDigest().digest());
-        }
+        return Sha256.hex(observe(file, "checking " + backup.id()));
     }
 
     private InputStream observe(Path file, String activity) throws IOException {

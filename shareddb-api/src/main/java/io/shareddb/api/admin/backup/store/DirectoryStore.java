@@ -5,15 +5,12 @@ import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
 import io.shareddb.log.io.Sha256;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,10 +72,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
 
     /** Returns whether a backup's file has the hash in its manifest. */
     public boolean isIntact(Backup backup) throws IOException {
-        try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file(backup)), Sha256.newDigest())) {
-            in.transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(in.getMessageDigest().digest()).equals(backup.sha256());
-        }
+        return Sha256.hex(Files.newInputStream(file(backup))).equals(backup.sha256());
     }
 
     /** Returns the file that exists while the upload of a backup is unfinished; see {@link ObjectStore#upload}. */

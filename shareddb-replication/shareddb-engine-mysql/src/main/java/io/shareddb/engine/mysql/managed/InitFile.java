@@ -3,15 +3,14 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.ApiAccount;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.protocol.auth.NativePassword;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Builds the {@code --init-file} that creates the accounts of the operator and the clients when the engine starts. None
@@ -101,13 +100,7 @@ final class InitFile {
      * Returns the hash that {@code mysql_native_password} stores: {@code *} and SHA1(SHA1(password)) in hexadecimal.
      */
     private static String nativePasswordHash(String password) {
-        try {
-            MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
-            byte[] doubleHash = sha1.digest(sha1.digest(password.getBytes(StandardCharsets.UTF_8)));
-            return "*" + HexFormat.of().withUpperCase().formatHex(doubleHash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-1", e);
-        }
+        return "*" + NativePassword.storedHash(password).toHex().toUpperCase(Locale.ROOT);
     }
 
     private static String quote(String text) {

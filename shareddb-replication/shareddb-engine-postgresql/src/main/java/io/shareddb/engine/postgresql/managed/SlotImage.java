@@ -2,6 +2,7 @@ package io.shareddb.engine.postgresql.managed;
 
 import io.shareddb.engine.postgresql.wal.Timeline;
 import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.log.io.Checksums;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Folders;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * The files of a logical replication slot, from which another engine of the same history can recreate it. Not
@@ -106,9 +106,7 @@ record SlotImage(String name, String id, ByteBuffer state, ByteBuffer snapshot, 
     SlotImage asLost() {
         ByteBuffer lost = ByteBuffer.wrap(copyOf(state)).order(ByteOrder.LITTLE_ENDIAN);
         lost.putInt(INVALIDATION, WAL_REMOVED).putLong(RESTART_LSN, 0);
-        CRC32C checksum = new CRC32C();
-        checksum.update(lost.array(), CHECKED, lost.capacity() - CHECKED);
-        lost.putInt(CHECKSUM, (int) checksum.getValue());
+        lost.putInt(CHECKSUM, Checksums.crc32c(lost.slice(CHECKED, lost.capacity() - CHECKED)));
         return new SlotImage(name, id, lost, ByteBuffer.allocate(0), confirmedLsn, timeline);
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.engine.history.origin;
 
+import io.shareddb.log.io.Checksums;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -290,9 +291,7 @@ public final class OriginJournal {
         }
 
         private static int checksum(byte[] body) {
-            CRC32C checksum = new CRC32C();
-            checksum.update(body);
-            return (int) checksum.getValue();
+            return Checksums.crc32c(ByteBuffer.wrap(body));
         }
     }
 }

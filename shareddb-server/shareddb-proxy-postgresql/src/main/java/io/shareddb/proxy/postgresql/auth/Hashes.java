@@ -2,25 +2,18 @@ package io.shareddb.proxy.postgresql.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.shareddb.log.io.Sha256;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** The hash functions of the login exchanges. Stateless. */
 final class Hashes {
     private Hashes() {}
 
     static byte[] hmac(byte[] key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
-            return mac.doFinal(text.getBytes(UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the JDK lacks HmacSHA256", e);
-        }
+        return Sha256.hmac(key, text.getBytes(UTF_8));
     }
 
     static byte[] digest(String algorithm, byte[] bytes) {
