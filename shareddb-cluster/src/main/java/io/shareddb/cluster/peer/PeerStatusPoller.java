@@ -6,6 +6,7 @@ import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.Failures;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
 import java.time.Duration;

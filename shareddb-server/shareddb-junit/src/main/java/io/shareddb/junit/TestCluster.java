@@ -3,10 +3,10 @@ package io.shareddb.junit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
@@ -345,7 +345,7 @@ public final class TestCluster implements AutoCloseable {
         for (TestNode node : addedNodes) {
             Poll.until(() -> node + " is removed; " + describe(), TIMEOUT, () -> remove(node));
             node.stop();
-            FileTrees.delete(node.layout().directory());
+            Folders.delete(node.layout().directory());
             Files.deleteIfExists(directory.resolve(node.layout().directory().getFileName() + ".out"));
         }
         addedNodes.clear();
@@ -400,7 +400,7 @@ public final class TestCluster implements AutoCloseable {
                     .join();
             forwardLogs();
             if (ownsDirectory) {
-                FileTrees.delete(directory);
+                Folders.delete(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + directory, e);

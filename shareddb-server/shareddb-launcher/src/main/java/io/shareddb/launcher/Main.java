@@ -6,8 +6,8 @@ import io.shareddb.launcher.admin.CommandGroup;
 import io.shareddb.launcher.admin.ManagementCommands;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.node.config.ConfigException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -163,7 +163,7 @@ public final class Main {
             return failure.exitCode();
         }
         if (exception instanceof IOException failure) {
-            printError(err, IoErrors.describe(failure));
+            printError(err, FailureText.of(failure));
             return ExitCodes.FAILED;
         }
         printError(err, "an internal error occurred. Include the following trace in a bug report.");

@@ -1,19 +1,17 @@
 package io.shareddb.launcher;
 
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.ClusterPlan.NodePlan;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +32,7 @@ final class Preflight {
         } catch (IOException e) {
             throw new CommandException(
                     ExitCodes.CANNOT_START,
-                    "--dir: " + directory + " (expected: a writable directory; " + IoErrors.describe(e) + ")");
+                    "--dir: " + directory + " (expected: a writable directory; " + FailureText.of(e) + ")");
         }
     }
 
@@ -72,7 +70,7 @@ final class Preflight {
         try {
             return FormatFile.read(node).map(EngineProvider::name);
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
+            throw new CommandException(ExitCodes.CANNOT_START, FailureText.of(e));
         }
     }
 
@@ -117,18 +115,8 @@ final class Preflight {
             problems.add(label + " conflicts with " + conflictingLabel + " (expected: ports that do not overlap)");
         } else if (port < 1 || port > 65_535) {
             problems.add(label + " (expected: 1 to 65535)");
-        } else if (!isFree(port)) {
+        } else if (EngineResources.tryBind(port).isEmpty()) {
             problems.add(label + " is in use by another program (expected: a free port)");
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true); // Ignore connections in TIME_WAIT, as the node's listeners do.
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 }

@@ -14,11 +14,11 @@ import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.launcher.terminal.TextTable;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
@@ -124,7 +124,7 @@ final class RecoverCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCodes.REFUSED, e.getMessage() + ". Stop that node first. Nothing was changed.");
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
+            throw new CommandException(ExitCodes.CANNOT_START, FailureText.of(e));
         }
     }
 

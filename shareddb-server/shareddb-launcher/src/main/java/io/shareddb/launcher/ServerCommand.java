@@ -8,8 +8,8 @@ import io.shareddb.engine.NoEngineException;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.Ports;
@@ -122,7 +122,7 @@ final class ServerCommand implements Callable<Integer> {
         } catch (DirectoryInUseException e) {
             throw new CommandException(ExitCodes.CANNOT_START, "DATA_DIR: " + e.getMessage());
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
+            throw new CommandException(ExitCodes.CANNOT_START, FailureText.of(e));
         } finally {
             exitCode.complete(ExitCodes.NODE_FAILED);
         }

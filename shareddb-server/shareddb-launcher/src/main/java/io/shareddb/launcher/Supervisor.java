@@ -1,9 +1,9 @@
 package io.shareddb.launcher;
 
 import io.shareddb.launcher.ClusterPlan.NodePlan;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class Supervisor {
                 terminal.printTimestamped(operator.node().name() + ": operator restarted (pid " + operator.pid() + ")");
             }
         } catch (IOException e) {
-            terminal.printTimestamped(operator.node().name() + ": cannot start the operator: " + IoErrors.describe(e));
+            terminal.printTimestamped(operator.node().name() + ": cannot start the operator: " + FailureText.of(e));
             scheduleRestart(operator);
         }
     }

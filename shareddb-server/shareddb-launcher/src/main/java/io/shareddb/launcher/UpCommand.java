@@ -13,8 +13,8 @@ import io.shareddb.launcher.admin.ClusterSummary;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
@@ -349,7 +349,7 @@ final class UpCommand implements Callable<Integer> {
         try {
             classes.update(nodes, /* niceness= */ 10);
         } catch (IOException e) {
-            terminal.printTimestamped("the next start will not be faster: " + IoErrors.describe(e));
+            terminal.printTimestamped("the next start will not be faster: " + FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // The next start records the classes again.
         }

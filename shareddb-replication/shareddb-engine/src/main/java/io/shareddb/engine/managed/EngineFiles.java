@@ -31,11 +31,7 @@ public final class EngineFiles {
         try {
             return action.run();
         } catch (IOException e) {
-            throw new EngineException(message + ": " + reason(e), e);
+            throw new EngineException(message + ": " + FailureText.of(e), e);
         }
-    }
-
-    public static String reason(IOException e) {
-        return FailureText.of(e);
     }
 }

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Checks the resources without which a managed engine fails although its data is intact. Stateless. */
 public final class EngineResources {
@@ -40,6 +41,21 @@ public final class EngineResources {
     public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
+        }
+    }
+
+    /**
+     * Returns the bound port if {@code port} is free, or empty otherwise.
+     *
+     * @param port the port to test, or 0 for any free port
+     */
+    public static Optional<Integer> tryBind(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true); // Ignore connections in TIME_WAIT, as the node's listeners do.
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return Optional.of(socket.getLocalPort());
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 }

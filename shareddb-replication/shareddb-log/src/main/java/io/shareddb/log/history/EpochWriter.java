@@ -3,13 +3,13 @@ package io.shareddb.log.history;
 import io.shareddb.log.AppendException;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.io.Failures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -253,9 +253,7 @@ public final class EpochWriter<T> implements AutoCloseable {
     private void onBatchAppended(InFlightBatch<T> batch, @Nullable Throwable failure) {
         if (failure != null) {
             endEpoch(
-                    failure instanceof CompletionException && failure.getCause() != null
-                            ? failure.getCause()
-                            : failure);
+                    Failures.unwrap(failure));
             return;
         }
         LogHistory.OpenEpoch current = history.openEpoch();

@@ -37,6 +37,7 @@ import io.shareddb.log.ReadDemand;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.Failures;
 import io.shareddb.log.raft.internal.PublishedLogState;
 import io.shareddb.log.raft.internal.RecordedTimings;
 import io.shareddb.log.segment.SegmentLog;
@@ -52,7 +53,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -199,7 +199,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     private static Throwable cause(CompletableFuture<?> failed) {
         Throwable failure = failed.handle((value, thrown) -> thrown).join();
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return Failures.unwrap(failure);
     }
 
     // --- Messages

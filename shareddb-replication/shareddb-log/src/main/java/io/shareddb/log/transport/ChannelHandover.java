@@ -2,7 +2,7 @@ package io.shareddb.log.transport;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import java.util.concurrent.RejectedExecutionException;
+import io.shareddb.log.io.EventLoops;
 
 /** Moves a connection to another event loop, which may shut down at any time. Stateless. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel that it cannot register.
@@ -21,9 +21,7 @@ public final class ChannelHandover {
             return;
         }
         channel.deregister().addListener(left -> {
-            try {
-                target.execute(() -> register(channel, target, onMoved));
-            } catch (RejectedExecutionException e) {
+            if (!EventLoops.tryExecute(target, () -> register(channel, target, onMoved))) {
                 channel.close();
             }
         });

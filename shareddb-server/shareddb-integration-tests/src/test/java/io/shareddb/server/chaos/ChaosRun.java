@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
@@ -109,7 +109,7 @@ final class ChaosRun {
             for (int node = 1; node <= settings.nodes(); node++) {
                 SmallDisk.unmountLeftover(settings.directory().resolve("node" + node));
             }
-            FileTrees.delete(settings.directory());
+            Folders.delete(settings.directory());
         }
         Files.createDirectories(settings.directory());
         report.putHeader("seed", settings.seed());

@@ -2,9 +2,9 @@ package io.shareddb.server.chaos;
 
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.server.endtoend.DamagedFiles;
 import io.shareddb.server.endtoend.Layout;
@@ -243,7 +243,7 @@ final class FaultInjector {
         try (Stream<Path> files = Files.list(layout.directory())) {
             for (Path file : files.toList()) {
                 if (Files.isDirectory(file)) {
-                    FileTrees.delete(file);
+                    Folders.delete(file);
                 } else if (file.toString().endsWith(".json") || file.toString().endsWith("engine.port")) {
                     Files.delete(file);
                 }
@@ -253,7 +253,7 @@ final class FaultInjector {
 
     private static void deleteDirectory(Path directory) throws IOException {
         if (Files.exists(directory)) {
-            FileTrees.delete(directory);
+            Folders.delete(directory);
         }
     }
 }

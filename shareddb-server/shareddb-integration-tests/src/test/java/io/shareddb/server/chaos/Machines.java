@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.SmallDisk;
@@ -184,7 +184,7 @@ public final class Machines implements AutoCloseable {
             if (Files.exists(Layout.of(node).operatorLog())) {
                 Files.move(Layout.of(node).operatorLog(), file(node, "log"));
             }
-            FileTrees.delete(node.directory());
+            Folders.delete(node.directory());
             Files.deleteIfExists(file(node, "disk"));
         }
     }

@@ -8,8 +8,8 @@ import com.mongodb.client.MongoClient;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.server.mongodb.Mongo;
@@ -198,7 +198,7 @@ class RegionIT {
             }
             for (TestNode node : lost) {
                 node.stop();
-                FileTrees.delete(node.directory());
+                Folders.delete(node.directory());
                 node.set(Setting.NODE_KIND, "replica");
             }
             awaitArchive();

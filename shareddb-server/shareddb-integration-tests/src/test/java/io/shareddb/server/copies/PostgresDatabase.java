@@ -3,7 +3,7 @@ package io.shareddb.server.copies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
-import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.log.io.Folders;
 import io.shareddb.server.postgresql.PostgresPrograms;
 import io.shareddb.server.proxy.Programs;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,7 @@ record PostgresDatabase(Callable<String> server) implements Database {
             assertThat(result.exitCode()).as(result.output()).isZero();
             return result.output();
         } finally {
-            FileTrees.delete(directory);
+            Folders.delete(directory);
         }
     }
 }

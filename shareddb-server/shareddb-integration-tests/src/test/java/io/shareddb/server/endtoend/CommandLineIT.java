@@ -3,7 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
-import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.testing.ExpectedLog;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class CommandLineIT {
         supportBundleHasNoSecrets(cluster);
         nodesAreManaged();
         cluster.node(2).stop(); // The node was removed, so it must rejoin with an empty directory.
-        FileTrees.delete(cluster.node(2).directory());
+        Folders.delete(cluster.node(2).directory());
     }
 
     private void queriesPrintTheirResults() throws IOException, InterruptedException {

@@ -8,9 +8,9 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.nio.file.Files;
@@ -249,7 +249,7 @@ class FailureIT {
             long engine = follower.enginePid();
             Processes.suspend(operator); // Keeps the operator from restarting its engine immediately.
             Processes.kill(engine);
-            FileTrees.delete(Layout.of(follower).data());
+            Folders.delete(Layout.of(follower).data());
             Processes.kill(operator);
             Processes.resume(operator);
             cluster.awaitReady();

@@ -6,7 +6,7 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
@@ -73,7 +73,7 @@ class HaltedFollowersIT {
             leader.start();
             leader.await("is refused", status -> status.path("reason").asText().contains("was left behind"));
             leader.stop();
-            FileTrees.delete(leader.directory());
+            Folders.delete(leader.directory());
             leader.start();
             cluster.awaitHealthy();
             cluster.assertEnginesEqual();

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
@@ -132,7 +132,7 @@ class MembershipIT {
             TestNode lost = cluster.follower();
             String formerId = lost.status().path("memberId").asText();
             lost.kill();
-            FileTrees.delete(lost.directory());
+            Folders.delete(lost.directory());
             lost.start();
             Poll.until(
                     () -> "the node rejoins with a new id; " + cluster.describe(),
@@ -163,7 +163,7 @@ class MembershipIT {
                 statement.execute("INSERT INTO survivors (writer, number) VALUES (99, 1)");
             }
             leader.stop(); // The node must rejoin with an empty directory.
-            FileTrees.delete(leader.directory());
+            Folders.delete(leader.directory());
         }
     }
 }

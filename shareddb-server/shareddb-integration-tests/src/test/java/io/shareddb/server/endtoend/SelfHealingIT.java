@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
@@ -118,7 +118,7 @@ class SelfHealingIT {
             int node = cluster.leader().index();
             String formerId = memberId(node);
             damageAndRestart(
-                    index -> FileTrees.delete(Layout.of(cluster.node(index)).log()), node);
+                    index -> Folders.delete(Layout.of(cluster.node(index)).log()), node);
             awaitNewMemberId(node, formerId);
             assertRecovered(writers);
         }

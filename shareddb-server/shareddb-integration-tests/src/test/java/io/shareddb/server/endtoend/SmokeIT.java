@@ -11,11 +11,11 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
@@ -477,7 +477,7 @@ class SmokeIT {
             fourth.await("is removed", status -> status.path("reason").asText().contains("was removed"));
         } finally {
             fourth.stop();
-            FileTrees.delete(fourth.directory()); // Otherwise the next 'shareddb up' would start the node.
+            Folders.delete(fourth.directory()); // Otherwise the next 'shareddb up' would start the node.
         }
     }
 

@@ -7,8 +7,8 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.testing.Tags;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -82,7 +82,7 @@ class TruthfulHealthIT {
         leader.execute("INSERT INTO " + table + " VALUES (1)");
         long engine = leader.enginePid();
         // The files vanish at once. Otherwise the node could start a new engine during the deletion.
-        FileTrees.delete(
+        Folders.delete(
                 Files.move(Layout.of(leader).data(), cluster.directory().resolve("deleted-data")));
         Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
         cluster.awaitHealthy();

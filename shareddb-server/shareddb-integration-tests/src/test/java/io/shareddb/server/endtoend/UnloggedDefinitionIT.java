@@ -7,10 +7,10 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class UnloggedDefinitionIT {
             }
 
             node.stop();
-            FileTrees.delete(Layout.of(node).data()); // The node now restores its data from the log alone.
+            Folders.delete(Layout.of(node).data()); // The node now restores its data from the log alone.
             node.start();
             cluster.awaitHealthy();
             try (Connection connection = node.connect("alone");

@@ -9,8 +9,8 @@ import com.mongodb.client.MongoCollection;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.server.endtoend.Layout;
@@ -48,7 +48,7 @@ class MongoTopologyIT {
             set.assertEverywhere("before");
             for (TestNode lost : LeaderlessAccess.othersInKillOrder(cluster, survivor)) {
                 lost.kill();
-                FileTrees.delete(lost.directory());
+                Folders.delete(lost.directory());
             }
             survivor.await(
                     "reports the lost quorum",
@@ -112,7 +112,7 @@ class MongoTopologyIT {
             TestNode founder = cluster.node(0);
             for (Path lost : List.of(Layout.of(founder).data(), founder.directory())) {
                 founder.kill();
-                FileTrees.delete(lost);
+                Folders.delete(lost);
                 founder.start();
                 set.assertEverywhere("kept");
                 set.awaitVotes(1, 1, 1);
@@ -140,7 +140,7 @@ class MongoTopologyIT {
             set.add(leader, "acknowledged");
             leader.kill();
             emptied.kill();
-            FileTrees.delete(Layout.of(emptied).data());
+            Folders.delete(Layout.of(emptied).data());
             Path leftover = Files.writeString(
                     Files.createDirectory(Layout.of(emptied).data()).resolve("mongod.lock"), "1");
 

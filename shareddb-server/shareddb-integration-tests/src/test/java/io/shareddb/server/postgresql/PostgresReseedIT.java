@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.server.endtoend.DamagedFiles;
 import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.server.endtoend.Layout;
@@ -70,7 +70,7 @@ class PostgresReseedIT {
         try (RowWriters writers = notes.startWriters()) {
             TestNode follower = cluster.follower();
             follower.kill();
-            FileTrees.delete(Layout.of(follower).data());
+            Folders.delete(Layout.of(follower).data());
             follower.start();
             cluster.awaitReady();
             writers.stopAndVerify();

@@ -6,7 +6,6 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.log.io.Folders;
@@ -131,7 +130,7 @@ class PostgresTopologyIT {
             assertThat(cluster.switchover()).isSameAs(raised);
             notes.add(raised, "raised");
             Path wal = Layout.of(stopped).data().resolve("pg_wal");
-            FileTrees.delete(wal);
+            Folders.delete(wal);
             Folders.copy(Layout.of(raised).data().resolve("pg_wal"), wal);
             Repairs before = Repairs.of(stopped);
             stopped.start();
@@ -195,7 +194,7 @@ class PostgresTopologyIT {
             cluster.awaitApplied();
             for (TestNode node : LeaderlessAccess.othersInKillOrder(cluster, survivor)) {
                 node.kill();
-                FileTrees.delete(node.directory());
+                Folders.delete(node.directory());
             }
             LeaderlessAccess.assertOnlyTheLocalTokenAdministers(survivor, "postgres");
             survivor.kill();

@@ -11,10 +11,10 @@ import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Output;
 import io.shareddb.launcher.terminal.OutputFormat;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ abstract class ApiCommand implements Callable<Integer> {
         } catch (UnreachableException e) {
             throw new CommandException(e.possiblyDelivered() ? ExitCodes.FAILED : ExitCodes.UNREACHABLE, e);
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.FAILED, IoErrors.describe(e));
+            throw new CommandException(ExitCodes.FAILED, FailureText.of(e));
         }
     }
 

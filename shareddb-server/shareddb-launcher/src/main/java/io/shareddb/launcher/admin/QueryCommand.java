@@ -8,11 +8,11 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Output;
 import io.shareddb.launcher.terminal.OutputFormat;
 import io.shareddb.launcher.terminal.RowPrinter;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.log.io.FailureText;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -125,7 +125,7 @@ final class QueryCommand extends ApiCommand {
             }
             throw e;
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.FAILED, "the result is incomplete: " + IoErrors.describe(e));
+            throw new CommandException(ExitCodes.FAILED, "the result is incomplete: " + FailureText.of(e));
         }
     }
 

@@ -1,14 +1,12 @@
 package io.shareddb.node.engine;
 
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.Ports;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,7 +32,7 @@ final class EnginePort {
         }
         Optional<Integer> storedPort = read(layout.enginePort());
         if (storedPort.isPresent()
-                && (isOrphanedEngineRunning(layout) || tryBind(storedPort.get()).isPresent())) {
+                && (isOrphanedEngineRunning(layout) || EngineResources.tryBind(storedPort.get()).isPresent())) {
             return storedPort.get();
         }
         int port = choose(config.ports());
@@ -51,12 +49,12 @@ final class EnginePort {
         int offset = nodePorts.cluster() + nodePorts.bindAddress().hashCode();
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             int candidate = FIRST_PORT + Math.floorMod(offset, PORT_COUNT);
-            if (tryBind(candidate).isPresent()) {
+            if (EngineResources.tryBind(candidate).isPresent()) {
                 return candidate;
             }
             offset = ThreadLocalRandom.current().nextInt(PORT_COUNT);
         }
-        return tryBind(0).orElseThrow(() -> new IOException("no free port on 127.0.0.1 for the engine"));
+        return EngineResources.tryBind(0).orElseThrow(() -> new IOException("no free port on 127.0.0.1 for the engine"));
     }
 
     private static Optional<Integer> read(Path file) throws IOException {
@@ -78,20 +76,5 @@ final class EnginePort {
         return PidFile.read(layout.enginePid()).stream()
                 .anyMatch(
                         pid -> ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false));
-    }
-
-    /**
-     * Returns the bound port if {@code port} is free, or empty otherwise.
-     *
-     * @param port the port to test, or 0 for any free port
-     */
-    private static Optional<Integer> tryBind(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return Optional.of(socket.getLocalPort());
-        } catch (IOException e) {
-            return Optional.empty();
-        }
     }
 }

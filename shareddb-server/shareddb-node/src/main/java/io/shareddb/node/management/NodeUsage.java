@@ -2,16 +2,14 @@ package io.shareddb.node.management;
 
 import io.shareddb.api.admin.monitor.NodeCounters;
 import io.shareddb.engine.CommitTimings;
+import io.shareddb.log.io.FolderCopy;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -85,24 +83,12 @@ final class NodeUsage implements NodeCounters {
     }
 
     private static long directorySize(Path directory) {
-        long[] bytes = new long[1];
         try {
-            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    bytes[0] += attributes.isRegularFile() ? attributes.size() : 0;
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult visitFileFailed(Path file, IOException e) { // The engine has deleted the file.
-                    return FileVisitResult.CONTINUE;
-                }
-            });
+            return FolderCopy.totalBytes(directory);
         } catch (IOException e) {
             log.debug("{} cannot be measured: {}", directory, e.toString());
+            return 0;
         }
-        return bytes[0];
     }
 
     @Override

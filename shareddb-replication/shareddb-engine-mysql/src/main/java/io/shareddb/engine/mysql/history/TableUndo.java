@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.history;
 
 import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.Undo.Conflict;
 import io.shareddb.engine.sql.Undo.RefusedException;
 import io.shareddb.protocol.binlog.row.ColumnTypeName;
@@ -21,7 +22,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.SQLWarning;
-import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -334,9 +334,7 @@ final class TableUndo {
      */
     private void replay(LoggedRow row, boolean rowExists, boolean foreignKeyChecks) throws SQLException {
         RowImage from = row.after() == null ? row.before() : row.after();
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(row.statement(rowExists ? from : null, row.before(), foreignKeyChecks));
-        }
+        Jdbc.execute(connection, row.statement(rowExists ? from : null, row.before(), foreignKeyChecks));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
 import java.io.File;
 import java.io.IOException;
@@ -258,7 +259,7 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
                         .map(matcher -> new EnginePackage(jar, EngineVersion.parse(matcher.group(1))))
                         .findFirst();
             } catch (IOException e) {
-                throw new EngineException("cannot read " + jar + ": " + EngineFiles.reason(e), e);
+                throw new EngineException("cannot read " + jar + ": " + FailureText.of(e), e);
             }
         }
 

@@ -22,6 +22,7 @@ import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.history.EpochWriter;
 import io.shareddb.log.history.Fragment;
 import io.shareddb.log.history.OpenEpochRequest;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.transport.DomainSockets;
 import java.io.IOException;
@@ -38,7 +39,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -243,11 +243,7 @@ public final class WalCapture implements AutoCloseable {
         wakeWaiter();
         backlog.release();
         notifyWaiters();
-        try {
-            loop.execute(this::disconnect);
-        } catch (RejectedExecutionException e) {
-            // The loop closed the connection when it terminated.
-        }
+        EventLoops.tryExecute(loop, this::disconnect); // A loop that has terminated has closed the connection.
     }
 
     private void disconnect() {

@@ -6,16 +6,14 @@ import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetAddress;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -62,14 +60,8 @@ final class EndpointAccounts implements DatabaseAccounts {
     public Scope authenticate(Caller.Login login, InetAddress client, Freshness freshness) {
         Caller caller = new Caller(login.user(), Scope.NONE, client.getHostAddress(), login);
         SqlConnections.Options options = new SqlConnections.Options("", false, freshness.consistency(), TIMEOUT);
-        try (SqlSession session = connections.openForQuery(caller, options);
-                Statement statement = session.connection().createStatement();
-                ResultSet rows = statement.executeQuery("SHOW GRANTS")) {
-            List<String> grants = new ArrayList<>();
-            while (rows.next()) {
-                grants.add(rows.getString(1));
-            }
-            return scopeOf(grants);
+        try (SqlSession session = connections.openForQuery(caller, options)) {
+            return scopeOf(Jdbc.query(session.connection(), row -> row.getString(1), "SHOW GRANTS"));
         } catch (SQLException e) {
             throw new ProblemException(toProblem(e));
         }

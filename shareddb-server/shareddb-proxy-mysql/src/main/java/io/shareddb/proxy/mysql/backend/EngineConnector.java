@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.backend;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.log.io.Failures;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.proxy.core.ApiLogin;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +57,9 @@ public final class EngineConnector {
         CompletionStage<Backend> connection = encrypted && isRecent(requiresTlsSinceNanos.get(account))
                 ? connect(plain.withTls(), fallbackRoute)
                 : connect(plain, isRecent(fallbackRouteSinceNanos.get(account)) ? fallbackRoute : routes)
-                        .exceptionallyCompose(failure -> encrypted && isAccessDenied(unwrap(failure))
-                                ? retryWithTls(plain, fallbackRoute, unwrap(failure))
-                                : CompletableFuture.failedFuture(unwrap(failure)));
+                        .exceptionallyCompose(failure -> encrypted && isAccessDenied(Failures.unwrap(failure))
+                                ? retryWithTls(plain, fallbackRoute, Failures.unwrap(failure))
+                                : CompletableFuture.failedFuture(Failures.unwrap(failure)));
         return connection.thenApply(backend -> {
             backend.transferTo(owner);
             return backend;
@@ -83,7 +83,7 @@ public final class EngineConnector {
                     return backend;
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        unwrap(failure) instanceof SqlException refused ? refused : denial));
+                        Failures.unwrap(failure) instanceof SqlException refused ? refused : denial));
     }
 
     /** Substitutes this engine's password if the session runs on one of the node's own accounts. */
@@ -118,10 +118,10 @@ public final class EngineConnector {
                         attempt.route(),
                         Backend.Owner.NONE)
                 .exceptionallyCompose(
-                        failure -> CompletableFuture.failedFuture(engineRoute.translateFailure(unwrap(failure))))
+                        failure -> CompletableFuture.failedFuture(engineRoute.translateFailure(Failures.unwrap(failure))))
                 .thenCompose(engineRoute::verifyAccount)
                 .exceptionallyCompose(failure -> {
-                    Throwable cause = unwrap(failure);
+                    Throwable cause = Failures.unwrap(failure);
                     if (routes.size() == 1 || isTooManyConnections(cause)) {
                         return CompletableFuture.failedFuture(cause);
                     }
@@ -130,10 +130,6 @@ public final class EngineConnector {
                         return backend;
                     });
                 });
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private static boolean isTooManyConnections(Throwable cause) {

@@ -224,7 +224,7 @@ public final class SessionReferences {
     }
 
     /** Returns the index of the parenthesis that closes the one at {@code open}, or -1. */
-    private static int closingParenthesis(List<Token> tokens, int open) {
+    static int closingParenthesis(List<Token> tokens, int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
             depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;

@@ -147,14 +147,8 @@ public final class StatementDigest {
      * none.
      */
     private int closingParenthesis(int open) {
-        int depth = 0;
-        for (int i = open; i < tokens.size(); i++) {
-            depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
-            if (depth == 0) {
-                return i;
-            }
-        }
-        return tokens.size();
+        int close = SessionReferences.closingParenthesis(tokens, open);
+        return close < 0 ? tokens.size() : close;
     }
 
     /** Returns whether the parentheses that start at {@code open} contain only values. */

@@ -2,13 +2,12 @@ package io.shareddb.proxy.postgresql.node;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.sql.Jdbc;
+import io.shareddb.engine.sql.Jdbc.RowMapper;
 import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.ProxyHost;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,11 +35,6 @@ public final class LocalEngine implements AutoCloseable {
     private final AtomicInteger clientSessions = new AtomicInteger();
     private final ThreadPoolExecutor workers = WorkerPools.create(THREADS, MAX_QUEUED, "proxy-engine");
     private volatile @Nullable PostgresServer cached; // The host's check of the process is too slow for each read.
-
-    /** Converts the current row of a result. */
-    interface RowMapper<T> {
-        T map(ResultSet row) throws SQLException;
-    }
 
     LocalEngine(ProxyHost host) {
         this.host = host;
@@ -106,18 +100,8 @@ public final class LocalEngine implements AutoCloseable {
      */
     <T> List<T> query(String sql, RowMapper<T> mapper, Object... parameters) {
         PostgresServer server = server().orElseThrow(() -> new EngineException("this node's engine is not running"));
-        try (Connection connection = server.operatorConnection();
-                PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < parameters.length; i++) {
-                statement.setObject(i + 1, parameters[i]);
-            }
-            List<T> values = new ArrayList<>();
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    values.add(mapper.map(rows));
-                }
-            }
-            return values;
+        try (Connection connection = server.operatorConnection()) {
+            return Jdbc.query(connection, mapper, sql, parameters);
         } catch (SQLException e) {
             throw new EngineException("cannot query the engine: " + e.getMessage(), e);
         }

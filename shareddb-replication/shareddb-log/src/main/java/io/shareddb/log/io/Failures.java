@@ -1,4 +1,4 @@
-package io.shareddb.cluster.peer;
+package io.shareddb.log.io;
 
 import java.util.concurrent.CompletionException;
 
