@@ -112,11 +112,6 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
         return event.getUnsignedShortLE(event.readerIndex() + FLAGS_OFFSET);
     }
 
-    /** Returns whether the sender generated {@code event} instead of reading it from a file. */
-    public static boolean isArtificial(ByteBuf event) {
-        return (flags(event) & ARTIFICIAL) != 0;
-    }
-
     /**
      * Sets the server id in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last
      * change.

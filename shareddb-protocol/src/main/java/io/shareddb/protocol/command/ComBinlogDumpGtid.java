@@ -30,11 +30,6 @@ public record ComBinlogDumpGtid(int flags, long serverId, String file, long posi
     /** Flag: send an EOF packet instead of waiting for more events. */
     public static final int NON_BLOCK = 0x0001;
 
-    /**
-     * Flag: requests version 2 heartbeats, which support files larger than 4 GB. The replica still accepts version 1.
-     */
-    public static final int HEARTBEAT_V2 = 0x0002;
-
     private static final long FILE_START = 4;
 
     /** Returns the command for a replica that already has the transactions in {@code executedGtids}. */

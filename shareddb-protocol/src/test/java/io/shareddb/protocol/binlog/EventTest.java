@@ -29,7 +29,7 @@ class EventTest {
     void parsesMariaDbTransaction() {
         List<ByteBuf> events = events("stream_mariadb1145");
         assertThat(RotateEvent.read(events.get(0), Checksum.CRC32)).isEqualTo(new RotateEvent(285, "pid-bin.000001"));
-        assertThat(EventHeader.isArtificial(events.get(0))).isTrue();
+        assertThat(EventHeader.read(events.get(0).duplicate()).isArtificial()).isTrue();
         FormatDescriptionEvent format = FormatDescriptionEvent.read(events.get(1));
         assertThat(format.serverVersion()).isEqualTo("11.4.5-MariaDB-log");
         assertThat(format.checksum()).isEqualTo(Checksum.CRC32);

@@ -3,8 +3,6 @@ package io.shareddb.api.http.server;
 import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.http.auth.IdempotencyKeys;
 import io.shareddb.api.http.endpoint.Authenticator;
-import io.shareddb.engine.admin.Caller;
-import io.shareddb.engine.admin.Scope;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -27,11 +25,4 @@ public record ManagementAccess(
         Optional<AuditWriter> audit,
         Optional<IdempotencyKeys> idempotencyKeys,
         boolean openMetrics) {
-    /** Returns a policy for tests that grants full access to all local clients. */
-    public static ManagementAccess trustingLocalClients() {
-        Authenticator local = exchange ->
-                new Caller("local", Scope.ADMIN, exchange.getSourceAddress().getHostString(), null);
-        return new ManagementAccess(
-                local, address -> false, Optional.empty(), Optional.empty(), Optional.empty(), true);
-    }
 }

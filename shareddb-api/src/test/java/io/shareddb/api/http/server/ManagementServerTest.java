@@ -16,6 +16,7 @@ import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.OpenApiDocument;
 import io.shareddb.cluster.member.Member;
@@ -101,7 +102,7 @@ class ManagementServerTest {
         cluster = new ClusterEndpointsFixture(new Service(), new SingleNodeRequests(A));
         server = new ManagementServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                ManagementAccess.trustingLocalClients(),
+                trustingLocalClients(),
                 new Service(),
                 () -> Map.of("quorum", histogram),
                 () -> "shareddb_epoch 3\n",
@@ -204,7 +205,7 @@ class ManagementServerTest {
             server.close();
             server = new ManagementServer(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    ManagementAccess.trustingLocalClients(),
+                    trustingLocalClients(),
                     new Service(),
                     Map::of,
                     () -> "",
@@ -413,7 +414,7 @@ class ManagementServerTest {
         assumeTrue(externalAddress.isPresent(), "this machine has only a loopback address");
         try (ManagementServer bound = new ManagementServer(
                 new InetSocketAddress(externalAddress.orElseThrow(), 0),
-                ManagementAccess.trustingLocalClients(),
+                trustingLocalClients(),
                 new Service(),
                 () -> Map.of(),
                 () -> "",
@@ -639,5 +640,13 @@ class ManagementServerTest {
             assertThat(method.statusCode()).as(path).isEqualTo(405);
             assertThat(method.headers().firstValue("Content-Type")).contains("application/problem+json");
         }
+    }
+
+    /** Returns a policy that grants full access to all local clients. */
+    private static ManagementAccess trustingLocalClients() {
+        Authenticator local = exchange ->
+                new Caller("local", Scope.ADMIN, exchange.getSourceAddress().getHostString(), null);
+        return new ManagementAccess(
+                local, address -> false, Optional.empty(), Optional.empty(), Optional.empty(), true);
     }
 }

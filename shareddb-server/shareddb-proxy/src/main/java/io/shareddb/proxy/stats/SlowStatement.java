@@ -40,7 +40,5 @@ public record SlowStatement(
             long lock,
             @Nullable String blocker,
             @Nullable Long rowsRead) {
-        /** The waits of a statement that did not wait. */
-        public static final Waits NONE = new Waits(0, 0, 0, null, null);
     }
 }

@@ -23,8 +23,6 @@ public record Totals(
         long rowsChanged,
         int firstBucket,
         long[] latencies) {
-    /** The totals of no executions. */
-    public static final Totals NONE = new Totals(null, 0, 0, 0, 0, 0, 0, 0, new long[0]);
 
     /** Returns the number of executions. */
     public long count() {

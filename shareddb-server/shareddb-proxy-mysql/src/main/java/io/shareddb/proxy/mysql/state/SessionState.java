@@ -271,11 +271,6 @@ public final class SessionState {
         return deferred;
     }
 
-    /** Returns whether only the connection to the leader knows the current {@code LAST_INSERT_ID()}. */
-    public boolean insertIdUnknown() {
-        return insertIdUnknown;
-    }
-
     /** Records that the engine may have changed {@code LAST_INSERT_ID()}. The id in an OK packet need not be it. */
     public void invalidateInsertId() {
         insertIdUnknown = true;
