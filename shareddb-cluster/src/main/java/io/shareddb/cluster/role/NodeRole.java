@@ -4,7 +4,6 @@ import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
 import io.shareddb.cluster.role.loop.RoleExecutor;
-import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
@@ -17,7 +16,6 @@ import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -25,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * therefore fail, be repeated or become obsolete, and the next iteration detects that. All steps run on one thread.
  * Listeners are called on that thread, outside of locks.
  */
-public final class NodeRole implements Role {
+public final class NodeRole extends Role {
     private static final Logger log = LoggerFactory.getLogger(NodeRole.class);
 
     private static final RoleView DEPOSED =
@@ -48,9 +45,7 @@ public final class NodeRole implements Role {
     private final RoleDependencies dependencies;
     private final RoleSettings settings;
     private final RoleExecutor executor;
-    private final RoleInputs inputs;
     private final RoleContext context;
-    private final RolePublisher publisher;
     private final EngineSupervisor supervisor;
     private final StatusReason statusReason = new StatusReason();
     private final DurabilityPolicy durability;
@@ -77,11 +72,10 @@ public final class NodeRole implements Role {
      * @param executor the executor, which this role owns from now on
      */
     public NodeRole(RoleDependencies dependencies, RoleSettings settings, RoleExecutor executor) {
+        super(dependencies.selfId());
         this.dependencies = dependencies;
         this.settings = settings;
         this.executor = executor;
-        this.inputs = new RoleInputs(this::wake);
-        this.publisher = new RolePublisher(dependencies.selfId().value());
         this.supervisor =
                 new EngineSupervisor(dependencies.engine(), dependencies.clients(), executor, settings, this::wake);
         this.context = new RoleContext(
@@ -137,11 +131,6 @@ public final class NodeRole implements Role {
     }
 
     @Override
-    public void addListener(Consumer<RoleView> listener) {
-        publisher.addListener(listener);
-    }
-
-    @Override
     public Optional<EngineInfo> engineInfo() {
         return supervisor.info();
     }
@@ -163,11 +152,6 @@ public final class NodeRole implements Role {
     }
 
     @Override
-    public LeadershipListener leadershipListener() {
-        return inputs;
-    }
-
-    @Override
     public CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force) {
         return transfer.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
     }
@@ -183,11 +167,6 @@ public final class NodeRole implements Role {
                 () -> engine.administer().awaitApplied(engine.family().parsePosition(position), CONFIRMATION_TIMEOUT),
                 (reached, failure) -> applied.complete(Boolean.TRUE.equals(reached) && unconfirmed.isEmpty()));
         return applied;
-    }
-
-    @Override
-    public void drain(boolean enabled) {
-        inputs.setDraining(enabled);
     }
 
     @Override
@@ -246,7 +225,8 @@ public final class NodeRole implements Role {
         GracefulShutdown.await(context, stop(patience), patience);
     }
 
-    private void wake() {
+    @Override
+    void wake() {
         if (stepQueued.compareAndSet(false, true)) {
             executor.execute(this::runStep);
         }

@@ -14,7 +14,6 @@ import io.shareddb.engine.ReplicaSetEngine.MemberState;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.io.FailureText;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -33,12 +31,10 @@ import java.util.function.Function;
  * <p>Like {@link NodeRole}, this class runs a control loop on one thread. The safety of commits does not depend on that
  * loop, because the engines elect and commit by their own majority.
  */
-public final class ReplicaSetRole implements Role {
+public final class ReplicaSetRole extends Role {
 
     private final ReplicaSetProcess process;
     private final RoleContext context;
-    private final RoleInputs inputs = new RoleInputs(this::wake);
-    private final RolePublisher publisher;
     private final StaleReadPolicy staleReadPolicy;
     private final EngineSupervisor supervisor;
     private final LeadershipTransfer transfer;
@@ -66,9 +62,9 @@ public final class ReplicaSetRole implements Role {
             RoleSettings settings,
             RoleExecutor executor,
             StaleReadPolicy staleReadPolicy) {
+        super(dependencies.selfId());
         this.process = process;
         this.staleReadPolicy = staleReadPolicy;
-        this.publisher = new RolePublisher(dependencies.selfId().value());
         this.supervisor = new EngineSupervisor(process, dependencies.clients(), executor, settings, this::wake);
         this.context = new RoleContext(
                 dependencies, settings, executor, inputs, supervisor, new StatusReason(), this::wake, this::publish);
@@ -91,7 +87,8 @@ public final class ReplicaSetRole implements Role {
         });
     }
 
-    private void wake() {
+    @Override
+    void wake() {
         context.executor().execute(this::step);
     }
 
@@ -248,21 +245,6 @@ public final class ReplicaSetRole implements Role {
     }
 
     @Override
-    public LeadershipListener leadershipListener() {
-        return inputs;
-    }
-
-    @Override
-    public RoleView view() {
-        return publisher.view();
-    }
-
-    @Override
-    public void addListener(Consumer<RoleView> listener) {
-        publisher.addListener(listener);
-    }
-
-    @Override
     public CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force) {
         return transfer.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
     }
@@ -272,11 +254,6 @@ public final class ReplicaSetRole implements Role {
         CompletableFuture<Void> removed = new CompletableFuture<>();
         context.executor().execute(() -> leader.remove(node, removed));
         return removed;
-    }
-
-    @Override
-    public void drain(boolean enabled) {
-        inputs.setDraining(enabled);
     }
 
     @Override

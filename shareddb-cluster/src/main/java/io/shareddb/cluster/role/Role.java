@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.LeadershipListener;
@@ -13,24 +14,40 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** The life cycle of a node, from start to stop. Thread-safe. */
-public interface Role extends AutoCloseable {
+public abstract class Role implements AutoCloseable {
+    final RoleInputs inputs = new RoleInputs(this::wake);
+    final RolePublisher publisher;
+
+    Role(NodeId localId) {
+        this.publisher = new RolePublisher(localId.value());
+    }
+
+    /** Schedules a step of the control loop. May be called from any thread. */
+    abstract void wake();
+
     /**
      * Starts the node's components and follows the Raft log's leadership events. Returns immediately. May be called
      * only once.
      */
-    void start();
+    public abstract void start();
 
     /** Returns the listener for the Raft log's leadership events. May be called before {@link #start}. */
-    LeadershipListener leadershipListener();
+    public LeadershipListener leadershipListener() {
+        return inputs;
+    }
 
     /** Returns the current state of the role. */
-    RoleView view();
+    public RoleView view() {
+        return publisher.view();
+    }
 
     /**
      * Adds a listener, which receives the current view immediately and then each change in order. The listener must not
      * block.
      */
-    void addListener(Consumer<RoleView> listener);
+    public void addListener(Consumer<RoleView> listener) {
+        publisher.addListener(listener);
+    }
 
     /**
      * Performs a switchover. Clients on all nodes notice only a short pause, unless their session has state that exists
@@ -41,7 +58,7 @@ public interface Role extends AutoCloseable {
      * @return a stage that completes with the new leader, which may not accept writes yet, or fails with
      *     {@link OperationException}
      */
-    CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force);
+    public abstract CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force);
 
     /**
      * Waits up to a second until this follower's engine has applied a position, for a leader that wants to hand over.
@@ -49,7 +66,7 @@ public interface Role extends AutoCloseable {
      * @param position an {@link EnginePosition#text}
      * @return a stage that completes with whether the engine has reached the position and could lead
      */
-    default CompletionStage<Boolean> confirmApplied(String position) {
+    public CompletionStage<Boolean> confirmApplied(String position) {
         return CompletableFuture.completedFuture(false);
     }
 
@@ -58,7 +75,7 @@ public interface Role extends AutoCloseable {
      *
      * @return a stage that completes when a quorum has the variables, or immediately on a node without an engine
      */
-    default CompletionStage<Void> recordVariables() {
+    public CompletionStage<Void> recordVariables() {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -68,7 +85,7 @@ public interface Role extends AutoCloseable {
      *
      * @return a stage that completes when the variables are set, or immediately if no engine is available
      */
-    default CompletionStage<Void> adoptVariables(EnginePosition position, Duration timeout) {
+    public CompletionStage<Void> adoptVariables(EnginePosition position, Duration timeout) {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -76,7 +93,7 @@ public interface Role extends AutoCloseable {
      * Prepares this leader for the removal of a node. The stage completes when the leader no longer relies on other
      * nodes' engines to survive a power loss.
      */
-    default CompletionStage<Void> prepareRemoval() {
+    public CompletionStage<Void> prepareRemoval() {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -85,7 +102,7 @@ public interface Role extends AutoCloseable {
      *
      * @return a stage that completes when no engine needs that node's vote, or fails with {@link OperationException}
      */
-    default CompletionStage<Void> releaseMember(NodeId node) {
+    public CompletionStage<Void> releaseMember(NodeId node) {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -93,7 +110,9 @@ public interface Role extends AutoCloseable {
      * Starts or cancels a drain. A drained node yields leadership to any other node that can lead. The drain also ends
      * when the process exits.
      */
-    void drain(boolean enabled);
+    public void drain(boolean enabled) {
+        inputs.setDraining(enabled);
+    }
 
     /**
      * Replaces the data of this node's engine with a snapshot from another node, or by replaying the entire history.
@@ -102,7 +121,7 @@ public interface Role extends AutoCloseable {
      * @return a stage that completes once the reseed is pending and visible in the view, or fails with
      *     {@link OperationException} if a reseed is not possible now
      */
-    default CompletionStage<Void> reseed(String reason) {
+    public CompletionStage<Void> reseed(String reason) {
         return CompletableFuture.failedFuture(new OperationException("this node has no data"));
     }
 
@@ -112,7 +131,7 @@ public interface Role extends AutoCloseable {
      * @return a stage that completes with a sequence number that covers every write committed before this call, or
      *     fails with {@link OperationException}
      */
-    default CompletionStage<Long> captureMarker() {
+    public CompletionStage<Long> captureMarker() {
         return CompletableFuture.failedFuture(new OperationException("this node has no primary of a replica set"));
     }
 
@@ -121,19 +140,19 @@ public interface Role extends AutoCloseable {
      *
      * @return a stage that completes when the node has stopped
      */
-    CompletionStage<Void> stop();
+    public abstract CompletionStage<Void> stop();
 
     /** Calls {@link #stop}, waits for it to complete, and terminates the threads. */
     @Override
-    void close();
+    public abstract void close();
 
     /** Acts like {@link #close()}, but a leader first serves for up to {@code patience} until a successor is ready. */
-    default void close(Duration patience) {
+    public void close(Duration patience) {
         close();
     }
 
     /** Returns the description of an engine that follows the log, or empty before its first start. */
-    default Optional<EngineInfo> engineInfo() {
+    public Optional<EngineInfo> engineInfo() {
         return Optional.empty();
     }
 }

@@ -9,7 +9,6 @@ import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.history.ReadableHistory;
@@ -23,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Like {@link NodeRole}, this class runs a control loop on one thread. Each pass reads the current inputs and takes
  * one step.
  */
-public final class WitnessRole implements Role {
+public final class WitnessRole extends Role {
     private static final Logger log = LoggerFactory.getLogger(WitnessRole.class);
 
     /** The number of leadership transfer attempts after which a planned stop proceeds anyway. */
@@ -63,8 +61,6 @@ public final class WitnessRole implements Role {
     private final RoleSettings settings;
     private final RoleExecutor executor;
     private final StaleReadPolicy staleReadPolicy;
-    private final RoleInputs inputs;
-    private final RolePublisher publisher;
     private final BackOff transferBackOff;
     private final AtomicBoolean passQueued = new AtomicBoolean();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -82,12 +78,11 @@ public final class WitnessRole implements Role {
      */
     public WitnessRole(
             Dependencies dependencies, RoleSettings settings, RoleExecutor executor, StaleReadPolicy staleReadPolicy) {
+        super(dependencies.localId());
         this.dependencies = dependencies;
         this.settings = settings;
         this.executor = executor;
         this.staleReadPolicy = staleReadPolicy;
-        this.inputs = new RoleInputs(this::wake);
-        this.publisher = new RolePublisher(dependencies.localId().value());
         this.transferBackOff = new BackOff(executor, settings.firstBackOff(), settings.maxBackOff());
     }
 
@@ -105,16 +100,6 @@ public final class WitnessRole implements Role {
         });
     }
 
-    @Override
-    public RoleView view() {
-        return publisher.view();
-    }
-
-    @Override
-    public void addListener(Consumer<RoleView> listener) {
-        publisher.addListener(listener);
-    }
-
     /** Returns this node's status without blocking. A witness has no engine, so it never lags. */
     public NodeStatus status() {
         RoleView view = view();
@@ -128,19 +113,9 @@ public final class WitnessRole implements Role {
     }
 
     @Override
-    public LeadershipListener leadershipListener() {
-        return inputs;
-    }
-
-    @Override
     public CompletionStage<NodeId> transferLeadership(Optional<NodeId> target, boolean force) {
         return CompletableFuture.failedFuture(new OperationException(
                 dependencies.localId() + " is a witness: it transfers leadership automatically if it is elected"));
-    }
-
-    @Override
-    public void drain(boolean draining) {
-        inputs.setDraining(draining);
     }
 
     @Override
@@ -164,7 +139,8 @@ public final class WitnessRole implements Role {
         executor.close();
     }
 
-    private void wake() {
+    @Override
+    void wake() {
         if (passQueued.compareAndSet(false, true)) {
             executor.execute(this::runPass);
         }
