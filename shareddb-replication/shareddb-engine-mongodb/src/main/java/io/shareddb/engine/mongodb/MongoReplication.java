@@ -11,7 +11,6 @@ import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.OplogCapture;
 import io.shareddb.engine.monitor.StatusReader;
 import io.shareddb.engine.role.CaptureSession;
-import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineReplication;
 import java.util.Optional;
@@ -19,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Connects a node's MongoDB engine to its log and to the admin features. Thread-safe. */
-record MongoReplication(ManagedMongo engine, Context context) implements EngineReplication, AdminCapabilities {
+record MongoReplication(ManagedMongo engine, Context context) implements EngineReplication {
     @Override
     public CaptureSession connect(long epoch, Consumer<Throwable> onFailure) {
         return new OplogCapture(engine.server(), context, epoch, onFailure);
@@ -38,11 +37,6 @@ record MongoReplication(ManagedMongo engine, Context context) implements EngineR
     /** Does nothing, because the oplog has a fixed size. */
     @Override
     public void trimEngineLog() {}
-
-    @Override
-    public AdminCapabilities capabilities() {
-        return this;
-    }
 
     @Override
     public Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> readyEngine) {

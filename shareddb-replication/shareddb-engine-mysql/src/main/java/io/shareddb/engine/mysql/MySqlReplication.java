@@ -2,17 +2,25 @@ package io.shareddb.engine.mysql;
 
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.backup.BackupEngine;
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.check.AppliedDdl;
+import io.shareddb.engine.check.Checksummer;
+import io.shareddb.engine.monitor.StatusReader;
+import io.shareddb.engine.mysql.admin.MySqlStatusReader;
 import io.shareddb.engine.mysql.capture.Capture;
 import io.shareddb.engine.mysql.capture.CaptureConfig;
+import io.shareddb.engine.mysql.check.MySqlChecksummer;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.role.CaptureSession;
-import io.shareddb.engine.spi.AdminCapabilities;
+import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
@@ -28,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +54,7 @@ public final class MySqlReplication implements EngineReplication {
     private final EventLoopGroup logLoop;
     private final EventLoopGroup relayLoop;
     private final RelayLink relay;
-    private final AdminCapabilities capabilities;
+    private final Checksummer checksummer;
     private volatile @Nullable CommitTimings timings;
 
     MySqlReplication(MySqlProcess process, Context context) {
@@ -57,7 +66,7 @@ public final class MySqlReplication implements EngineReplication {
         relayLoop = EventLoops.start(1, context.nodeName() + "-relay");
         process.setCommittedPositionSource(() -> context.history().knownPosition(process.flavor()));
         relay = new RelayLink(process, context.config().relayHost(), history, relayLoop);
-        capabilities = new MySqlCapabilities(process, history, relay.gate());
+        checksummer = new MySqlChecksummer(process, history, relay.gate());
     }
 
     @Override
@@ -126,8 +135,23 @@ public final class MySqlReplication implements EngineReplication {
     }
 
     @Override
-    public AdminCapabilities capabilities() {
-        return capabilities;
+    public Optional<Checksummer> checksummer() {
+        return Optional.of(checksummer);
+    }
+
+    @Override
+    public Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> engine) {
+        return Optional.of(new MySqlBackupEngine(config, () -> MySqlProcess.of(engine.get())));
+    }
+
+    @Override
+    public Optional<RestoreEngine> restoreEngine(RestoreEngine.Cluster cluster) {
+        return Optional.of(new MySqlRestoreEngine(cluster));
+    }
+
+    @Override
+    public Optional<StatusReader> statusReader() {
+        return Optional.of(new MySqlStatusReader(process));
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.shareddb.engine.postgresql.backup.PostgresRestores;
 import io.shareddb.engine.postgresql.managed.ManagedPostgres;
 import io.shareddb.engine.postgresql.monitor.PostgresStatusReader;
 import io.shareddb.engine.role.CaptureSession;
-import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineReplication;
 import java.util.Optional;
@@ -19,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Connects a node's PostgreSQL engine to its log and to the admin features. Thread-safe. */
-final class PostgresReplication implements EngineReplication, AdminCapabilities {
+final class PostgresReplication implements EngineReplication {
     private final ManagedPostgres engine;
 
     PostgresReplication(ManagedPostgres engine, Context context) {
@@ -45,11 +44,6 @@ final class PostgresReplication implements EngineReplication, AdminCapabilities 
     /** Does nothing, because the engine recycles the WAL that the capture has acknowledged. */
     @Override
     public void trimEngineLog() {}
-
-    @Override
-    public AdminCapabilities capabilities() {
-        return this;
-    }
 
     @Override
     public Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> ready) {

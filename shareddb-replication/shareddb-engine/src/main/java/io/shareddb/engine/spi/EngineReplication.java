@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 
 /**
  * The connections between a node's engine and its log: the capture on a leader and the relay on a follower.
- * Thread-safe.
+ * It also provides the admin features for that engine. Thread-safe.
  */
-public interface EngineReplication extends CaptureSessionFactory, AutoCloseable {
+public interface EngineReplication extends CaptureSessionFactory, AdminCapabilities, AutoCloseable {
     /**
      * The node's components that replication uses. The node owns and closes them.
      *
@@ -57,9 +57,6 @@ public interface EngineReplication extends CaptureSessionFactory, AutoCloseable 
      * @throws EngineException if the engine does not respond
      */
     void trimEngineLog();
-
-    /** Returns the family-specific parts of the admin features for this engine. */
-    AdminCapabilities capabilities();
 
     /** Closes the relay and its connections to the engine. The node calls this method before it closes the log. */
     void closeRelay();

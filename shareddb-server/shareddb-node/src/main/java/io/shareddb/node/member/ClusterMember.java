@@ -734,7 +734,7 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the family-specific parts of the admin features. A witness has none. */
     public AdminCapabilities capabilities() {
-        return replication.map(EngineReplication::capabilities).orElse(AdminCapabilities.NONE);
+        return replication.isPresent() ? replication.get() : AdminCapabilities.NONE;
     }
 
     /** Returns the node's status, including its disk. Does not block. */
