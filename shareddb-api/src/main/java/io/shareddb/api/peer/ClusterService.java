@@ -5,10 +5,6 @@ import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.peer.AccountClient.AccountQuery;
-import io.shareddb.cluster.peer.AccountClient.AccountResponse;
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
-import io.shareddb.cluster.peer.AccountClient.PasswordResult;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.OperationException;
@@ -18,6 +14,8 @@ import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.engine.spi.EngineAccount;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,4 +84,44 @@ public interface ClusterService extends OperationService {
     default CompletionStage<Boolean> confirmApplied(String position) {
         return CompletableFuture.completedFuture(false);
     }
+
+    /**
+     * A request for the accounts on another node's engine that may match a client.
+     *
+     * @param user the user name that the client sent
+     * @param minSeq the last transaction that the asking node knows of; a node that lacks it must not answer
+     */
+    record AccountQuery(String user, long minSeq) {}
+
+    /**
+     * The accounts of an engine, sent to a node whose own engine is not running.
+     *
+     * @param accounts the accounts, in no particular order
+     */
+    record AccountResponse(List<EngineAccount> accounts) {
+        public AccountResponse {
+            accounts = List.copyOf(accounts);
+        }
+    }
+
+    /**
+     * A request to set an account's password. If the account does not exist, it is created with all privileges.
+     *
+     * @param account the account's name, which the engine's family interprets
+     * @param password the new password
+     */
+    record PasswordRequest(String account, String password) {
+        /** Returns the account's name, omitting the password. */
+        @Override
+        public String toString() {
+            return account;
+        }
+    }
+
+    /**
+     * The result of a {@link PasswordRequest}.
+     *
+     * @param created whether the account had to be created
+     */
+    record PasswordResult(boolean created) {}
 }

@@ -5,12 +5,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.peer.ClusterService.AccountQuery;
+import io.shareddb.api.peer.ClusterService.AccountResponse;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordResult;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.cluster.peer.AccountClient;
 import io.shareddb.cluster.peer.OperationClient;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.OperationService.DrainRequest;
@@ -58,7 +61,7 @@ import java.util.function.Predicate;
 
 /** The client for the {@link ClusterServer} of other nodes. Thread-safe. */
 public final class HttpPeerClient
-        implements PeerClient, OperationClient, AccountClient, SnapshotFetcher, AutoCloseable {
+        implements PeerClient, OperationClient, SnapshotFetcher, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(20);
@@ -204,12 +207,12 @@ public final class HttpPeerClient
         return send(address, "POST", "/v1/announce", Json.toBytes(self), RESPONSE_TIMEOUT, Member.class);
     }
 
-    @Override
+    /** Calls {@link ClusterService#accounts} on the node at {@code address}. */
     public CompletionStage<AccountResponse> fetchAccounts(PeerAddress address, AccountQuery query) {
         return send(address, "POST", "/v1/accounts", Json.toBytes(query), RESPONSE_TIMEOUT, AccountResponse.class);
     }
 
-    @Override
+    /** Calls {@link ClusterService#changePassword} on the leader. */
     public CompletionStage<PasswordResult> setPassword(PeerAddress leader, PasswordRequest request) {
         return send(leader, "POST", "/v1/password", Json.toBytes(request), OPERATION_TIMEOUT, PasswordResult.class);
     }

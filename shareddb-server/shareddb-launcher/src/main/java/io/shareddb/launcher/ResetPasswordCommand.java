@@ -1,6 +1,6 @@
 package io.shareddb.launcher;
 
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;

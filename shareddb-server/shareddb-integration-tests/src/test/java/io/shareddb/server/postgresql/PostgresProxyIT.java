@@ -3,7 +3,7 @@ package io.shareddb.server.postgresql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;

@@ -3,7 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.cluster.peer.AccountClient.AccountQuery;
+import io.shareddb.api.peer.ClusterService.AccountQuery;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.history.HistoryFixture;
 import io.shareddb.log.history.LogHistory;

@@ -3,7 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.SharedDbTest;

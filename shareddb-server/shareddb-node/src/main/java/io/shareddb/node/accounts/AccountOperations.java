@@ -1,11 +1,11 @@
 package io.shareddb.node.accounts;
 
+import io.shareddb.api.peer.ClusterService.AccountQuery;
+import io.shareddb.api.peer.ClusterService.AccountResponse;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordResult;
+import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.AccountClient;
-import io.shareddb.cluster.peer.AccountClient.AccountQuery;
-import io.shareddb.cluster.peer.AccountClient.AccountResponse;
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
-import io.shareddb.cluster.peer.AccountClient.PasswordResult;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
@@ -34,9 +34,9 @@ public final class AccountOperations {
 
     private final ClusterMember member;
     private final NodeProxy proxy;
-    private final AccountClient peers;
+    private final HttpPeerClient peers;
 
-    public AccountOperations(ClusterMember member, NodeProxy proxy, AccountClient peers) {
+    public AccountOperations(ClusterMember member, NodeProxy proxy, HttpPeerClient peers) {
         this.member = member;
         this.proxy = proxy;
         this.peers = peers;
@@ -71,7 +71,7 @@ public final class AccountOperations {
      *
      * @throws IOException if no peer returns its accounts
      */
-    public static List<EngineAccount> findOnPeers(ClusterMember member, AccountClient peers, String user)
+    public static List<EngineAccount> findOnPeers(ClusterMember member, HttpPeerClient peers, String user)
             throws IOException {
         NodeId leader = member.role().view().leader().orElse(null);
         List<Member> candidates = new ArrayList<>(member.members());

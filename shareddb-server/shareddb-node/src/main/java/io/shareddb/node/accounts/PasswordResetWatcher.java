@@ -1,8 +1,8 @@
 package io.shareddb.node.accounts;
 
 import io.shareddb.api.admin.audit.AuditWriter;
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
-import io.shareddb.cluster.peer.AccountClient.PasswordResult;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordResult;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.Failures;
 import io.shareddb.log.io.IdleDetector;

@@ -2,7 +2,7 @@ package io.shareddb.node.layout;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
 import io.shareddb.log.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

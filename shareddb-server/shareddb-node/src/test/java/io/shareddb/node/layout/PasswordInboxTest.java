@@ -3,7 +3,7 @@ package io.shareddb.node.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
