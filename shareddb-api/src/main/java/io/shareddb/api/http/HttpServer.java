@@ -145,7 +145,7 @@ public final class HttpServer implements AutoCloseable {
             String nodeName,
             HttpHandler handler) {
         return new HttpServer(bindAddress, Integer.MAX_VALUE, handler, (http, tls) -> {
-            Optional<UndertowXnioSsl> ssl = nodeTls.map(config -> tls.apply(LoggingSslContext.of(config, nodeName)));
+            Optional<UndertowXnioSsl> ssl = nodeTls.map(config -> tls.apply(new LoggingSslContext(config, nodeName)));
             if (proxied) {
                 return new ProxyProtocolOpenListener(http, ssl.orElse(null), http.getBufferPool(), OptionMap.EMPTY);
             }

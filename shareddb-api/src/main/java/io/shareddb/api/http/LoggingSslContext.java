@@ -20,13 +20,9 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class LoggingSslContext extends SSLContext {
-    private LoggingSslContext(NodeTls tls, String nodeName) {
-        super(new Spi(tls, nodeName), tls.context().getProvider(), tls.context().getProtocol());
-    }
-
     /** Creates a context. {@code nodeName} is the name of this node in log messages. */
-    static SSLContext of(NodeTls tls, String nodeName) {
-        return new LoggingSslContext(tls, nodeName);
+    LoggingSslContext(NodeTls tls, String nodeName) {
+        super(new Spi(tls, nodeName), tls.context().getProvider(), tls.context().getProtocol());
     }
 
     private static final class Spi extends SSLContextSpi {

@@ -1,16 +1,14 @@
 package io.shareddb.cluster.member;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 
@@ -18,7 +16,7 @@ import java.io.IOException;
 public final class ClusterJson {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .addModule(new SimpleModule()
-                    .addSerializer(NodeId.class, new NodeIdSerializer())
+                    .addSerializer(NodeId.class, ToStringSerializer.instance)
                     .addDeserializer(NodeId.class, new NodeIdDeserializer()))
             .defaultPropertyInclusion(JsonInclude.Value.ALL_ALWAYS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // Newer nodes may send more fields.
@@ -33,13 +31,6 @@ public final class ClusterJson {
      */
     public static ObjectMapper mapper() {
         return MAPPER;
-    }
-
-    private static final class NodeIdSerializer extends JsonSerializer<NodeId> {
-        @Override
-        public void serialize(NodeId id, JsonGenerator out, SerializerProvider provider) throws IOException {
-            out.writeString(id.value());
-        }
     }
 
     private static final class NodeIdDeserializer extends JsonDeserializer<NodeId> {

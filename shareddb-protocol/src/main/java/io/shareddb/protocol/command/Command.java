@@ -37,6 +37,12 @@ public sealed interface Command extends Payload
     /** Returns the first byte of the payload, see {@link CommandCode}. */
     int code();
 
+    /** Writes only the code. A command with arguments overrides this method. */
+    @Override
+    default void write(ByteBuf out) {
+        out.writeByte(code());
+    }
+
     /**
      * Reads a command from a complete payload. The caller keeps ownership of the buffer.
      *
@@ -82,10 +88,6 @@ public sealed interface Command extends Payload
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_quit.html">manual</a>
      */
     record ComQuit() implements Command {
-        @Override
-        public void write(ByteBuf out) {
-            out.writeByte(code());
-        }
 
         @Override
         public int code() {
@@ -199,10 +201,6 @@ public sealed interface Command extends Payload
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_statistics.html">manual</a>
      */
     record ComStatistics() implements Command {
-        @Override
-        public void write(ByteBuf out) {
-            out.writeByte(code());
-        }
 
         @Override
         public int code() {
@@ -218,10 +216,6 @@ public sealed interface Command extends Payload
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_info.html">manual</a>
      */
     record ComProcessInfo() implements Command {
-        @Override
-        public void write(ByteBuf out) {
-            out.writeByte(code());
-        }
 
         @Override
         public int code() {
@@ -262,10 +256,6 @@ public sealed interface Command extends Payload
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_debug.html">manual</a>
      */
     record ComDebug() implements Command {
-        @Override
-        public void write(ByteBuf out) {
-            out.writeByte(code());
-        }
 
         @Override
         public int code() {
@@ -281,10 +271,6 @@ public sealed interface Command extends Payload
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_ping.html">manual</a>
      */
     record ComPing() implements Command {
-        @Override
-        public void write(ByteBuf out) {
-            out.writeByte(code());
-        }
 
         @Override
         public int code() {
@@ -352,10 +338,6 @@ public sealed interface Command extends Payload
      * "https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">manual</a>
      */
     record ComResetConnection() implements Command {
-        @Override
-        public void write(ByteBuf out) {
-            out.writeByte(code());
-        }
 
         @Override
         public int code() {

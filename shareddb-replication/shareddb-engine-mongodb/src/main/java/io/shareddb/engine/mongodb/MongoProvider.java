@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.mongodb.backup.ScratchMongod;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.MongoFamily;
@@ -63,7 +64,7 @@ public final class MongoProvider implements EngineProvider {
 
     @Override
     public void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {
-        ScratchMongod.deleteLeftovers(parent);
+        OrphanedProcesses.deleteLeftovers(parent, Mongod::killOrphans);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.external.ExternalEngine;
 import io.shareddb.engine.mysql.external.ExternalEngineConfig;
@@ -25,7 +26,6 @@ import io.shareddb.engine.mysql.managed.SnapshotFiles;
 import io.shareddb.engine.mysql.managed.UserOptions;
 import io.shareddb.engine.mysql.migration.MySqlImport;
 import io.shareddb.engine.mysql.scratch.LogReplay;
-import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineProvider;
@@ -126,7 +126,7 @@ public final class MySqlProvider implements EngineProvider {
 
     @Override
     public void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {
-        ScratchEngine.deleteLeftovers(parent);
+        OrphanedProcesses.deleteLeftovers(parent, ManagedEngine::killOrphans);
     }
 
     @Override

@@ -6,10 +6,12 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.postgresql.backup.ScratchServer;
 import io.shareddb.engine.postgresql.managed.ManagedPostgres;
 import io.shareddb.engine.postgresql.managed.PostgresFamily;
 import io.shareddb.engine.postgresql.process.DataSetup;
+import io.shareddb.engine.postgresql.process.Postmaster;
 import io.shareddb.engine.postgresql.process.Programs;
 import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.wal.ControlFile;
@@ -104,7 +106,7 @@ public final class PostgresProvider implements EngineProvider {
 
     @Override
     public void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {
-        ScratchServer.deleteLeftovers(parent);
+        OrphanedProcesses.deleteLeftovers(parent, Postmaster::killOrphans);
     }
 
     private record Installation(Programs programs) implements EngineInstallation {

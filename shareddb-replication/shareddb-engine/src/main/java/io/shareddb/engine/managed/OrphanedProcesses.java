@@ -1,8 +1,10 @@
 package io.shareddb.engine.managed;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.log.io.Folders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,6 +127,25 @@ public final class OrphanedProcesses {
             return Files.isSameFile(first, second);
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /** Kills the orphaned engine of a data directory, in the way of one family. */
+    @FunctionalInterface
+    public interface Killer {
+        void killOrphans(Path data) throws InterruptedException;
+    }
+
+    /** Stops the servers that a killed operator has left in {@code parent}, and deletes everything there. */
+    public static void deleteLeftovers(Path parent, Killer killer) throws IOException, InterruptedException {
+        if (Files.isDirectory(parent)) {
+            try (DirectoryStream<Path> leftovers =
+                    Files.newDirectoryStream(parent.toAbsolutePath().normalize())) {
+                for (Path leftover : leftovers) {
+                    killer.killOrphans(leftover.resolve("data"));
+                    Folders.delete(leftover);
+                }
+            }
         }
     }
 }

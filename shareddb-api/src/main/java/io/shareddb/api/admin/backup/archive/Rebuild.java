@@ -278,7 +278,7 @@ public final class Rebuild {
                 throw new DamagedObjectException(name, e);
             }
         });
-        if (sha256(file, backup).equals(backup.sha256())) {
+        if (Sha256.hex(observe(file, "checking " + backup.id())).equals(backup.sha256())) {
             return file;
         }
         if (resumed) { // A power cut may have damaged the earlier part.
@@ -286,10 +286,6 @@ public final class Rebuild {
             return download(backup);
         }
         throw new DamagedObjectException(name, new IOException("it does not match its manifest"));
-    }
-
-    private String sha256(Path file, Backup backup) throws IOException {
-        return Sha256.hex(observe(file, "checking " + backup.id()));
     }
 
     private InputStream observe(Path file, String activity) throws IOException {

@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,19 +153,6 @@ public final class ScratchMongod implements ScratchInstance {
                         "the scratch engine did not become writable within " + ELECTION_TIMEOUT.toSeconds() + "s");
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
-        }
-    }
-
-    /** Stops the servers that a killed operator has left in {@code parent}, and deletes everything there. */
-    public static void deleteLeftovers(Path parent) throws IOException, InterruptedException {
-        if (Files.isDirectory(parent)) {
-            try (DirectoryStream<Path> leftovers =
-                    Files.newDirectoryStream(parent.toAbsolutePath().normalize())) {
-                for (Path leftover : leftovers) {
-                    Mongod.killOrphans(leftover.resolve("data"));
-                    Folders.delete(leftover);
-                }
-            }
         }
     }
 

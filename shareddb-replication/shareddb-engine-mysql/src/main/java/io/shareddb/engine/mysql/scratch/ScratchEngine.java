@@ -24,7 +24,6 @@ import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -120,18 +119,6 @@ public final class ScratchEngine implements AutoCloseable {
         }
         try (AdminSession session = AdminSession.open(access().administration())) {
             EventStates.restore(access(), session);
-        }
-    }
-
-    /** Terminates and deletes the engines that a killed operator has left in {@code parent}. */
-    public static void deleteLeftovers(Path parent) throws IOException, InterruptedException {
-        if (Files.isDirectory(parent)) {
-            try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
-                for (Path folder : folders) {
-                    ManagedEngine.killOrphans(folder.resolve("data"));
-                    Folders.delete(folder);
-                }
-            }
         }
     }
 

@@ -38,7 +38,6 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -113,18 +112,6 @@ public final class ScratchServer implements ScratchInstance {
         }
     }
 
-    /** Stops the servers that a killed operator has left in {@code parent}, and deletes everything there. */
-    public static void deleteLeftovers(Path parent) throws IOException, InterruptedException {
-        if (Files.isDirectory(parent)) {
-            try (DirectoryStream<Path> leftovers =
-                    Files.newDirectoryStream(parent.toAbsolutePath().normalize())) {
-                for (Path leftover : leftovers) {
-                    Postmaster.killOrphans(leftover.resolve("data"));
-                    Folders.delete(leftover);
-                }
-            }
-        }
-    }
 
     /** Extracts a backup, and verifies it by letting the engine recover it to a consistent state. */
     @Override

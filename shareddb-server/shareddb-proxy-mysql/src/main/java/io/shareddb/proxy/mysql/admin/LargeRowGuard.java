@@ -4,6 +4,7 @@ import com.mysql.cj.NativeSession;
 import com.mysql.cj.jdbc.JdbcConnection;
 import com.mysql.cj.protocol.FullReadInputStream;
 import com.mysql.cj.protocol.SocketConnection;
+import io.shareddb.log.io.BulkInputStream;
 import io.shareddb.proxy.admin.RowAllowance;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,7 @@ import java.sql.SQLException;
  *
  * <p>This stream reads the length of each packet before the driver does. Confined to the session's thread.
  */
-final class LargeRowGuard extends InputStream {
+final class LargeRowGuard extends BulkInputStream {
     private static final int HEADER_BYTES = 4;
     private static final int LENGTH_BYTES = 3;
 
@@ -48,13 +49,7 @@ final class LargeRowGuard extends InputStream {
     }
 
     @Override
-    public int read() throws IOException {
-        byte[] singleByte = new byte[1];
-        return read(singleByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(singleByte[0]);
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
+    protected int readBulk(byte[] bytes, int offset, int length) throws IOException {
         int count;
         if (headerBytesRead == HEADER_BYTES) {
             count = in.read(bytes, offset, Math.min(length, remainingPayloadBytes));
