@@ -75,18 +75,6 @@ public final class ClusterServer implements AutoCloseable {
     private final HttpServer server;
 
     /**
-     * Starts the server.
-     *
-     * @param bind the address to listen on; port 0 selects a free port
-     * @param nodeName the name of this node in log messages
-     * @param tls authenticates nodes; if empty, any client that can reach the address is trusted as a node
-     * @throws io.shareddb.api.http.HttpServer.HttpBindException if the address cannot be bound
-     */
-    public ClusterServer(InetSocketAddress bind, String nodeName, Optional<NodeTls> tls, ClusterService service) {
-        this(bind, Optional.empty(), nodeName, tls, service);
-    }
-
-    /**
      * Listens on a free loopback port for connections that a {@code SharedPort} forwards with the PROXY protocol.
      *
      * @param pending the shared port's connections; this server removes each one that delivers a request
@@ -101,7 +89,16 @@ public final class ClusterServer implements AutoCloseable {
                 service);
     }
 
-    private ClusterServer(
+    /**
+     * Starts the server.
+     *
+     * @param bind the address to listen on; port 0 selects a free port
+     * @param proxiedConnections as for {@link #behindSharedPort}; empty if peers connect directly
+     * @param nodeName the name of this node in log messages
+     * @param tls authenticates nodes; if empty, any client that can reach the address is trusted as a node
+     * @throws io.shareddb.api.http.HttpServer.HttpBindException if the address cannot be bound
+     */
+    public ClusterServer(
             InetSocketAddress bind,
             Optional<PendingConnections> proxiedConnections,
             String nodeName,

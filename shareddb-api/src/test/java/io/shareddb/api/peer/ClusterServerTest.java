@@ -82,8 +82,8 @@ class ClusterServerTest {
     private static final Optional<NodeTls> TLS = tls("node1", "geheim");
     private static final NodeId CALLER = new NodeId("caller");
 
-    private final Member member = new Member(new NodeId("a"), "node1", "127.0.0.1", 3307, 7071, 8008);
-    private final Membership membership = new Membership("c1", "shop", List.of(member));
+    private final Member member = new Member(new NodeId("a"), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
+    private final Membership membership = new Membership("c1", "shop", List.of(member), null, List.of());
     private final Members log = new Members(7, List.of(member.id(), new NodeId("b")), List.of(member.id()));
     private final List<Member> announced = new CopyOnWriteArrayList<>();
     private Optional<SnapshotSource> source = Optional.empty();
@@ -180,12 +180,12 @@ class ClusterServerTest {
         }
     };
     private final ClusterServer server =
-            new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "node1", TLS, service);
+            new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node1", TLS, service);
 
     private final PeerAddress address =
             new PeerAddress("127.0.0.1", server.address().getPort());
     private final Member donor = new Member(
-            new NodeId("a"), "node1", "127.0.0.1", 3307, server.address().getPort(), 8008);
+            new NodeId("a"), "node1", "127.0.0.1", 3307, server.address().getPort(), 8008, NodeKind.FULL);
     private final HttpPeerClient client = new HttpPeerClient(CALLER, tls("node2", "geheim"));
 
     private static Optional<NodeTls> tls(String node, String secret) {
@@ -237,7 +237,7 @@ class ClusterServerTest {
 
         List<String> errors = LogCheck.errorsDuring(() -> {
             try (ClusterServer plain =
-                            new ClusterServer(new InetSocketAddress(loopback, 0), "node1", Optional.empty(), service);
+                            new ClusterServer(new InetSocketAddress(loopback, 0), Optional.empty(), "node1", Optional.empty(), service);
                     Socket peer = new Socket(loopback, plain.address().getPort())) {
                 peer.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
                 peer.shutdownOutput();
@@ -311,7 +311,7 @@ class ClusterServerTest {
         PeerAddress watched;
         CompletionStage<Void> watch;
         try (ClusterServer stopping =
-                new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "node1", TLS, service)) {
+                new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node1", TLS, service)) {
             watched = new PeerAddress("127.0.0.1", stopping.address().getPort());
             watch = client.watchReports(watched, report -> {
                 watching.countDown();
@@ -392,7 +392,7 @@ class ClusterServerTest {
 
     @Test
     void bootstrapPlanOfAnotherClusterIsRejectedWithReason() {
-        assertThat(client.propose(address, new Membership("c2", "office", List.of(member))))
+        assertThat(client.propose(address, new Membership("c2", "office", List.of(member), null, List.of())))
                 .failsWithin(Duration.ofSeconds(5))
                 .withThrowableThat()
                 .havingCause()
@@ -443,7 +443,7 @@ class ClusterServerTest {
     @Test
     void crossSiteRequestIsRejectedWithoutTls() throws Exception {
         InetSocketAddress anyFreePort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClusterServer plain = new ClusterServer(anyFreePort, "node1", Optional.empty(), service);
+        try (ClusterServer plain = new ClusterServer(anyFreePort, Optional.empty(), "node1", Optional.empty(), service);
                 HttpPeerClient peer = new HttpPeerClient(CALLER, Optional.empty())) {
             int port = plain.address().getPort();
             assertThat(await(peer.fetchReport(new PeerAddress("127.0.0.1", port)))
@@ -596,7 +596,7 @@ class ClusterServerTest {
     @Test
     void portWithoutTlsRefusesAForeignHostName() throws Exception {
         InetSocketAddress anyFreePort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClusterServer plain = new ClusterServer(anyFreePort, "node1", Optional.empty(), service)) {
+        try (ClusterServer plain = new ClusterServer(anyFreePort, Optional.empty(), "node1", Optional.empty(), service)) {
             HttpClient browser = HttpClient.newBuilder()
                     .proxy(ProxySelector.of(plain.address()))
                     .build();

@@ -45,16 +45,6 @@ public record Membership(
         }
     }
 
-    /** Creates the membership of a cluster that starts without data. */
-    public Membership(String clusterId, String clusterName, List<Member> members) {
-        this(clusterId, clusterName, members, null);
-    }
-
-    /** Creates the membership of a cluster that replaces no earlier cluster. */
-    public Membership(String clusterId, String clusterName, List<Member> members, @Nullable NodeId adopted) {
-        this(clusterId, clusterName, members, adopted, List.of());
-    }
-
     /** Creates the plan of a cluster that rebuilds nothing. */
     public Membership(
             String clusterId,

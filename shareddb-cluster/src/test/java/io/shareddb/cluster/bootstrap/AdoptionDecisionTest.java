@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.shareddb.cluster.bootstrap.AdoptionDecision.Candidate;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.log.NodeId;
@@ -20,9 +21,9 @@ class AdoptionDecisionTest {
             new EngineProbeResult(null, EngineContent.EMPTY, null, null, true);
 
     // On Flux, all nodes have the same name.
-    private static final Member FIRST = new Member(new NodeId("a"), "db", "10.0.0.1", 3307, 7071, 8008);
-    private static final Member SECOND = new Member(new NodeId("b"), "db", "10.0.0.2", 3307, 7071, 8008);
-    private static final Membership ADOPTS_FIRST = new Membership("new", "shop", List.of(FIRST, SECOND), FIRST.id());
+    private static final Member FIRST = new Member(new NodeId("a"), "db", "10.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
+    private static final Member SECOND = new Member(new NodeId("b"), "db", "10.0.0.2", 3307, 7071, 8008, NodeKind.FULL);
+    private static final Membership ADOPTS_FIRST = new Membership("new", "shop", List.of(FIRST, SECOND), FIRST.id(), List.of());
 
     @Test
     void adoptMustIdentifyExactlyOneNode() {

@@ -333,8 +333,8 @@ class BootstrapTest {
         SimulatedNodes cluster = new SimulatedNodes(1, 1);
         Node node = cluster.nodes.get(0);
         node.start();
-        Membership first = new Membership("one", "shop", List.of(node.member()));
-        Membership second = new Membership("two", "shop", List.of(node.member()));
+        Membership first = new Membership("one", "shop", List.of(node.member()), null, List.of());
+        Membership second = new Membership("two", "shop", List.of(node.member()), null, List.of());
         Bootstrap bootstrap = Objects.requireNonNull(node.bootstrap);
         assertThat(bootstrap.acceptPlan(first)).isEqualTo(first);
         assertThat(bootstrap.acceptPlan(second)).isEqualTo(first);
@@ -479,7 +479,7 @@ class BootstrapTest {
         node.content = Optional.of(content("shop", 1));
         node.start();
         Bootstrap bootstrap = Objects.requireNonNull(node.bootstrap);
-        assertThatThrownBy(() -> bootstrap.acceptPlan(new Membership("one", "shop", List.of(node.member()))))
+        assertThatThrownBy(() -> bootstrap.acceptPlan(new Membership("one", "shop", List.of(node.member()), null, List.of())))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the engine holds data (expected: none)");
     }

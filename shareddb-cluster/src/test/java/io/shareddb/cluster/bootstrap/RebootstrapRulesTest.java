@@ -90,7 +90,7 @@ class RebootstrapRulesTest {
     @Test
     void nodeRejectsPlanThatIgnoresPreviousOwner() {
         Membership plan = new Membership(
-                "new", "shop", List.of(member(1), member(2)), member(2).id());
+                "new", "shop", List.of(member(1), member(2)), member(2).id(), List.of());
 
         assertThatThrownBy(() -> new Candidate(member(1), engine("old1", 5, 0), "node2").validatePlan(plan))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -99,8 +99,8 @@ class RebootstrapRulesTest {
     @Test
     void nodeRejoinsItsOwnClusterButNeedsAdoptToJoinARecoveredOne() {
         PreviousOwner previous = new PreviousOwner("old", "old1", VOTERS, progress(5, 0), true, false);
-        Membership ownCluster = new Membership("old", "shop", List.of(member(2)));
-        Membership foreign = new Membership("other", "shop", List.of(member(2)));
+        Membership ownCluster = new Membership("old", "shop", List.of(member(2)), null, List.of());
+        Membership foreign = new Membership("other", "shop", List.of(member(2)), null, List.of());
 
         assertThat(RebootstrapRules.findJoinProblem(member(1), previous, ownCluster, ""))
                 .isEmpty();
@@ -155,7 +155,7 @@ class RebootstrapRulesTest {
     void replicaJoinsARecoveredClusterWithoutAdoptSetting() {
         Member replica = new Member(new NodeId("new4"), "node4", "10.0.0.4", 3307, 7071, 8008, NodeKind.REPLICA);
         PreviousOwner previous = new PreviousOwner("old", "old4", VOTERS, progress(5, 0), true, false);
-        Membership recovered = new Membership("old", "shop", List.of(member(2))).replacedBy("new");
+        Membership recovered = new Membership("old", "shop", List.of(member(2)), null, List.of()).replacedBy("new");
 
         assertThat(RebootstrapRules.findJoinProblem(replica, previous, recovered, ""))
                 .isEmpty();
@@ -177,10 +177,10 @@ class RebootstrapRulesTest {
     }
 
     private static EngineProbeResult engineOwnedBy(PreviousOwner previous) {
-        return new EngineProbeResult(null, EngineContent.EMPTY, null, previous);
+        return new EngineProbeResult(null, EngineContent.EMPTY, null, previous, false);
     }
 
     private static Member member(int number) {
-        return new Member(new NodeId("new" + number), "node" + number, "10.0.0." + number, 3307, 7071, 8008);
+        return new Member(new NodeId("new" + number), "node" + number, "10.0.0." + number, 3307, 7071, 8008, NodeKind.FULL);
     }
 }

@@ -108,7 +108,7 @@ final class SimulatedNodes {
             @Override
             public Optional<EngineProbeResult> probeResult() {
                 return content.map(data ->
-                        new EngineProbeResult(engineKind, data, comparisonStarted ? digest : null, previousOwner));
+                        new EngineProbeResult(engineKind, data, comparisonStarted ? digest : null, previousOwner, false));
             }
 
             @Override

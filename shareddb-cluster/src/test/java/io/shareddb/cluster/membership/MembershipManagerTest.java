@@ -47,7 +47,7 @@ class MembershipManagerTest {
     private final Member b = member("b", 2, NodeKind.FULL);
     private final Member c = member("c", 3, NodeKind.FULL);
     private final Member d = member("d", 4, NodeKind.FULL);
-    private final Membership formation = new Membership("c1", "shop", List.of(a, b, c));
+    private final Membership formation = new Membership("c1", "shop", List.of(a, b, c), null, List.of());
     private final FakeLog log = new FakeLog();
     private final MemberDirectory directory = new MemberDirectory(formation, a, new MemoryStateStore());
     private final Map<NodeId, PeerStatus> peers = new HashMap<>();

@@ -6,6 +6,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class PeerStatusPollerTest {
     private final Member self = member("a", 7001);
     private final Member other = member("b", 7002);
-    private final Membership membership = new Membership("c1", "shop", List.of(self, other));
+    private final Membership membership = new Membership("c1", "shop", List.of(self, other), null, List.of());
     private final MemberDirectory directory = new MemberDirectory(membership, self, new MemoryStateStore());
     private final Map<PeerAddress, PeerReport> responses = new HashMap<>();
     private final List<PeerReport> receivedReports = new ArrayList<>();
@@ -79,7 +80,7 @@ class PeerStatusPollerTest {
             receivedReports::add);
 
     private static Member member(String id, int clusterPort) {
-        return new Member(new NodeId(id), "node-" + id, "127.0.0.1", 3307, clusterPort, 8008);
+        return new Member(new NodeId(id), "node-" + id, "127.0.0.1", 3307, clusterPort, 8008, NodeKind.FULL);
     }
 
     private PeerReport report(Member member, Membership cluster, long seq) {
@@ -181,7 +182,7 @@ class PeerStatusPollerTest {
 
     @Test
     void ignoresNodesOfOtherClusters() {
-        Membership otherCluster = new Membership("c2", "shop", List.of(other));
+        Membership otherCluster = new Membership("c2", "shop", List.of(other), null, List.of());
         responses.put(other.clusterAddress(), report(other, otherCluster, 7));
         poller.poll();
         assertThat(poller.statuses().get(0).reachable()).isFalse();

@@ -274,7 +274,7 @@ class RecoveryTest {
     }
 
     private Membership formation(@Nullable NodeId adopted) {
-        return new Membership("lost", "shop", nodes.stream().map(Node::member).toList(), adopted);
+        return new Membership("lost", "shop", nodes.stream().map(Node::member).toList(), adopted, List.of());
     }
 
     private Path logOf(Node node) {

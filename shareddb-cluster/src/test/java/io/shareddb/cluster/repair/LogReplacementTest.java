@@ -6,6 +6,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.peer.NodeStatus;
@@ -34,7 +35,7 @@ class LogReplacementTest {
 
     LogReplacementTest() {
         Membership formation =
-                new Membership("c1", "shop", List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008)));
+                new Membership("c1", "shop", List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL)), null, List.of());
         local.acceptPlan(formation);
         local.markFormed(formation);
     }
@@ -54,7 +55,7 @@ class LogReplacementTest {
     }
 
     private void addPeer(boolean writable) {
-        Member member = new Member(new NodeId("b"), "node2", "127.0.0.1", 3308, 7073, 8009);
+        Member member = new Member(new NodeId("b"), "node2", "127.0.0.1", 3308, 7073, 8009, NodeKind.FULL);
         NodeStatus status = new NodeStatus(
                 writable ? NodeState.LEADING : NodeState.FOLLOWING,
                 "",

@@ -2,6 +2,7 @@ package io.shareddb.cluster.simulation;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogState;
@@ -82,7 +83,7 @@ final class ClusterSimulation {
                 random,
                 ledger,
                 directory,
-                new Membership("simulation", "simulation", founders),
+                new Membership("simulation", "simulation", founders, null, List.of()),
                 this::nodeAt,
                 event -> trace.accept(String.format(Locale.ROOT, "%10.4f %s", time.nanos() / 1e9, event)),
                 config);
@@ -92,7 +93,7 @@ final class ClusterSimulation {
     /** Returns a member whose id contains {@code number} and whose ports are derived from {@code addressSlot}. */
     private static Member member(int number, int addressSlot) {
         int port = FIRST_PORT + addressSlot * 10;
-        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2);
+        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2, NodeKind.FULL);
     }
 
     private @Nullable ModelNode nodeAt(PeerAddress address) {

@@ -5,6 +5,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
@@ -258,7 +259,7 @@ final class ModelNode {
                     localMember.host(),
                     localMember.clientPort(),
                     localMember.clusterPort(),
-                    localMember.adminPort());
+                    localMember.adminPort(), NodeKind.FULL);
             disk = new MemoryDisk("disk of " + localMember.id());
         }
         environment.trace().accept(localMember.id() + " starts");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.simulation.SimulatedNetwork;
@@ -119,7 +120,7 @@ class ToyEngineTest {
                 random,
                 ledger,
                 directory,
-                new Membership("simulation", "simulation", founders),
+                new Membership("simulation", "simulation", founders, null, List.of()),
                 this::runningNodeAt,
                 trace::add,
                 new ModelNode.ScheduleConfig(
@@ -131,7 +132,7 @@ class ToyEngineTest {
 
     private static Member member(int number) {
         int port = 7000 + 10 * number;
-        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2);
+        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2, NodeKind.FULL);
     }
 
     private @Nullable ModelNode runningNodeAt(PeerAddress address) {

@@ -56,19 +56,4 @@ public record FormatDescriptionEvent(String serverVersion, long created, Bytes f
         event.setIntLE(event.readerIndex() + CREATED_OFFSET, 0);
         Checksum.CRC32.recompute(event);
     }
-
-    /** Appends this event as an artificial event for the start of a stream. */
-    public void writeArtificial(ByteBuf out, long serverId) {
-        byte[] version = serverVersion.getBytes(StandardCharsets.UTF_8);
-        if (version.length > VERSION_BYTES) {
-            throw new IllegalArgumentException("serverVersion: " + serverVersion + " (expected: at most 50 bytes)");
-        }
-        EventWriter.write(
-                out, EventType.FORMAT_DESCRIPTION, serverId, 0, EventHeader.ARTIFICIAL, Checksum.CRC32, body -> {
-                    body.writeShortLE(BINLOG_VERSION).writeBytes(version).writeZero(VERSION_BYTES - version.length);
-                    body.writeIntLE((int) created).writeByte(EventHeader.BYTES);
-                    fixedPartLengths.write(body);
-                    body.writeByte(checksum.number());
-                });
-    }
 }

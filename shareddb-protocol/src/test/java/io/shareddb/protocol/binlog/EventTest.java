@@ -134,17 +134,13 @@ class EventTest {
     }
 
     @Test
-    void formatDescriptionCanBeDetachedAndRewritten() {
+    void formatDescriptionCanBeDetached() {
         ByteBuf event = events("stream_mariadb1145").get(1).copy();
         FormatDescriptionEvent.detach(event);
         assertThat(EventHeader.nextPosition(event)).isZero();
         assertThat(Checksum.CRC32.verify(event)).isTrue();
         FormatDescriptionEvent format = FormatDescriptionEvent.read(event);
         assertThat(format.created()).isZero();
-        ByteBuf out = Unpooled.buffer();
-        format.writeArtificial(out, 1);
-        assertThat(FormatDescriptionEvent.read(out)).isEqualTo(format);
-        assertThat(Checksum.CRC32.verify(out)).isTrue();
     }
 
     @Test

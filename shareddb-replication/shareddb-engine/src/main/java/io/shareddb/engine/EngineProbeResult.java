@@ -22,15 +22,6 @@ public record EngineProbeResult(
 
     /** Describes an engine that never belonged to a cluster. */
     public EngineProbeResult(@Nullable EngineKind kind, EngineContent content, @Nullable ContentDigest digest) {
-        this(kind, content, digest, null);
-    }
-
-    /** Creates the result of a node that rebuilds nothing. */
-    public EngineProbeResult(
-            @Nullable EngineKind kind,
-            EngineContent content,
-            @Nullable ContentDigest digest,
-            @Nullable PreviousOwner previous) {
-        this(kind, content, digest, previous, false);
+        this(kind, content, digest, null, false);
     }
 }

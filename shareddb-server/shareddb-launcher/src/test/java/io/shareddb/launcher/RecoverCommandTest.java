@@ -16,6 +16,7 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
@@ -111,7 +112,7 @@ class RecoverCommandTest {
                 List.of(
                         member(local.id(), "node1", CLOSED_PORT),
                         member(SECOND_NODE, "node2", port),
-                        member(LOST_NODE, "node3", CLOSED_PORT)));
+                        member(LOST_NODE, "node3", CLOSED_PORT)), null, List.of());
         local.acceptPlan(membership);
         local.markFormed(membership);
         try (Disk disk = DirectoryDisk.open(new NodeLayout(nodeDirectory).log())) {
@@ -123,7 +124,7 @@ class RecoverCommandTest {
     }
 
     private static Member member(NodeId id, String name, int port) {
-        return new Member(id, name, "127.0.0.1", 3307, port, 8008);
+        return new Member(id, name, "127.0.0.1", 3307, port, 8008, NodeKind.FULL);
     }
 
     /**
@@ -137,7 +138,7 @@ class RecoverCommandTest {
                 Map.of());
         Optional<NodeTls> tls = NodeTrust.of(config).tls();
         ClusterServer started = new ClusterServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "node2", tls, new ReportOnlyService());
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node2", tls, new ReportOnlyService());
         server = started;
         return started.address().getPort();
     }

@@ -20,6 +20,7 @@ import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.OpenApiDocument;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.OperationException;
@@ -130,7 +131,7 @@ class ManagementServerTest {
         }
 
         PeerReport announcement() {
-            Member member = new Member(ID, "peer", "127.0.0.1", 3308, 7072, 8009);
+            Member member = new Member(ID, "peer", "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL);
             NodeStatus status = NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0);
             return new PeerReport(
                     "shop",
@@ -272,7 +273,7 @@ class ManagementServerTest {
 
         @Override
         public Member member() {
-            return new Member(A, "node1", "db1.example.org", 3307, 7071, 8008);
+            return new Member(A, "node1", "db1.example.org", 3307, 7071, 8008, NodeKind.FULL);
         }
 
         @Override
@@ -330,7 +331,7 @@ class ManagementServerTest {
         }
 
         private Member peer(String id, String name, int offset) {
-            return new Member(new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset);
+            return new Member(new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset, NodeKind.FULL);
         }
     }
 

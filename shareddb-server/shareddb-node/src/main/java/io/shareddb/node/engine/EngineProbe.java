@@ -101,7 +101,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
     public Optional<EngineProbeResult> probeResult() {
         return lastResult
                 .found()
-                .map(found -> new EngineProbeResult(found.kind(), found.content(), digest, found.previous()));
+                .map(found -> new EngineProbeResult(found.kind(), found.content(), digest, found.previous(), false));
     }
 
     @Override

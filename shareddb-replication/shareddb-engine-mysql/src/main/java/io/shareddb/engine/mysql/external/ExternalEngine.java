@@ -130,7 +130,7 @@ public final class ExternalEngine implements MySqlProcess {
             requireNoProblems(config, problems);
             if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables.
                 return new EngineProbeResult(
-                        kind, EngineContent.EMPTY, null, previousOwner(session, dialect, marker.get()));
+                        kind, EngineContent.EMPTY, null, previousOwner(session, dialect, marker.get()), false);
             }
             EngineContent content = Content.summary(session);
             if (!content.hasNoData()) {

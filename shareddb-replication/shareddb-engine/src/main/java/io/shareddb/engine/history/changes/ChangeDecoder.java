@@ -62,9 +62,7 @@ public interface ChangeDecoder {
     List<RowChange> changesOfRow(TransactionRecord transaction, String table, String key, long maxBytes);
 
     /** Returns names that a user has entered in the spelling of the log. Only a running engine can change them. */
-    default String storedNames(String tables) {
-        return tables;
-    }
+    String storedNames(String tables);
 
     /** Describes the changes without any data, for example {@code UPDATE shop.orders, INSERT shop.log}. */
     String summarize(TransactionRecord transaction);

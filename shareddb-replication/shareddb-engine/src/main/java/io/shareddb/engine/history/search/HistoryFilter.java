@@ -21,11 +21,6 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
         }
     }
 
-    /** Creates a filter without a key. */
-    public HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text) {
-        this(table, kind, text, Optional.empty());
-    }
-
     /** A kind of change that a transaction made to at least one table. */
     public enum Kind {
         INSERT,

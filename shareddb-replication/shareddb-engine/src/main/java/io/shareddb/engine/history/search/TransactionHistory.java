@@ -187,7 +187,7 @@ public final class TransactionHistory {
             throws InterruptedException {
         long total = history.seqBefore(toMillis) - history.seqBefore(fromMillis);
         int sampleSize = total <= MAX_CHART_TRANSACTIONS ? Integer.MAX_VALUE : MAX_CHART_TRANSACTIONS / bucketCount;
-        HistoryFilter filter = new HistoryFilter(table, Optional.empty(), Optional.empty());
+        HistoryFilter filter = new HistoryFilter(table, Optional.empty(), Optional.empty(), Optional.empty());
         List<HistoryBucket> buckets = new ArrayList<>(bucketCount);
         long deadline = System.nanoTime() + timeout.toNanos();
         try (HistoryReader boundaryReader = new HistoryReader(history, index);
