@@ -4,7 +4,6 @@ import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.ForeignKey;
-import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.sql.Undo;
 import io.shareddb.engine.sql.Undo.Check;
@@ -18,6 +17,7 @@ import io.shareddb.protocol.binlog.row.TableMapEvent;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -74,7 +74,7 @@ public final class TransactionUndo {
             plan();
             return result(null);
         } finally {
-            Jdbc.execute(session.connection(), "ROLLBACK");
+            executeSql("ROLLBACK");
         }
     }
 
@@ -94,7 +94,7 @@ public final class TransactionUndo {
                                 + (irreversibleRows == 0 ? "; nothing was undone" : describePartialUndo()),
                         conflicts.size());
             }
-            Jdbc.execute(session.connection(), "COMMIT");
+            executeSql("COMMIT");
             committed = true;
             return result(session.origin().seq());
         } catch (SQLException e) {
@@ -104,7 +104,7 @@ public final class TransactionUndo {
             throw e;
         } finally {
             if (!committed) {
-                Jdbc.execute(session.connection(), "ROLLBACK");
+                executeSql("ROLLBACK");
             }
         }
     }
@@ -179,10 +179,10 @@ public final class TransactionUndo {
         if (tables.values().stream().allMatch(table -> table.current().table().isSequence())) {
             throw cannotUndo("the transaction only advanced a sequence, which cannot be undone");
         }
-        Jdbc.execute(session.connection(), "SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO,STRICT_ALL_TABLES,ALLOW_INVALID_DATES',"
+        executeSql("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO,STRICT_ALL_TABLES,ALLOW_INVALID_DATES',"
                 + " sql_safe_updates=0, sql_auto_is_null=0, foreign_key_checks=1, unique_checks=1,"
                 + " completion_type='NO_CHAIN'");
-        Jdbc.execute(session.connection(), "START TRANSACTION");
+        executeSql("START TRANSACTION");
         for (TableUndo table : tables.values()) {
             lock(table.current().table().database(), table.current().table().name());
             for (ForeignKey key : table.current().cascades()) {
@@ -222,7 +222,7 @@ public final class TransactionUndo {
             }
             if (change.foreignKeyChecks() != foreignKeyChecks) {
                 foreignKeyChecks = change.foreignKeyChecks();
-                Jdbc.execute(session.connection(), "SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
+                executeSql("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
             }
             int position = i;
             // After a conflict, the plan is no longer valid.
@@ -275,7 +275,7 @@ public final class TransactionUndo {
         }
         List<LoggedRow> rows = LoggedRow.readAll(transaction);
         for (String sql : rows.get(0).setupStatements(formatDescription)) {
-            Jdbc.execute(session.connection(), sql);
+            executeSql(sql);
         }
         return rows;
     }
@@ -308,5 +308,11 @@ public final class TransactionUndo {
 
     private RefusedException cannotUndo(String reason) {
         return new RefusedException(reason + (irreversibleRows == 0 ? "" : describePartialUndo()), 0);
+    }
+
+    private void executeSql(String sql) throws SQLException {
+        try (Statement statement = session.connection().createStatement()) {
+            statement.execute(sql);
+        }
     }
 }
