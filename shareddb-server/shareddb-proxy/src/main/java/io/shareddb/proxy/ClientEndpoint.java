@@ -8,7 +8,7 @@ import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
 
 /** The port on which a proxy serves database clients, and the sessions of those clients. Thread-safe. */
-public interface ClientEndpoint extends AutoCloseable {
+public interface ClientEndpoint extends Clients, AutoCloseable {
     /** The name of the tunnels in which proxies forward their sessions to each other. */
     String TUNNEL_SERVICE = "sessions";
 
@@ -31,9 +31,6 @@ public interface ClientEndpoint extends AutoCloseable {
 
     /** Applies the limits, timeouts and read consistency of {@code other}. Clients stay connected. */
     void reconfigure(ProxyConfig other);
-
-    /** Returns a view of the work that sessions do on this node's engine. */
-    Clients clients();
 
     /** Returns the number of logged-in clients, excluding peers and the management API. */
     int clientCount();

@@ -470,7 +470,6 @@ class LeaderProxyIT {
             TestProxy.eventually(() -> proxy.proxy.metrics().count(ProxyCounter.THROTTLED_COMMITS) == 1);
             assertThat(insert).isNotDone();
             assertThat(proxy.proxy
-                            .clients()
                             .activity()
                             .toCompletableFuture()
                             .get(5, TimeUnit.SECONDS)

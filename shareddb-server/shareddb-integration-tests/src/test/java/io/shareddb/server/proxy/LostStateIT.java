@@ -512,7 +512,7 @@ class LostStateIT {
     private void switchOver(int epoch) {
         leader.cluster.beginSwitchover();
         TestProxy.eventually(() ->
-                leader.proxy.clients().activity().toCompletableFuture().join().executing() == 0);
+                leader.proxy.activity().toCompletableFuture().join().executing() == 0);
         follower.cluster.peersReachable = true;
         follower.cluster.becomeFollower(epoch, FakeCluster.A, leader); // The news overtakes the handover.
         changeLeader(epoch);

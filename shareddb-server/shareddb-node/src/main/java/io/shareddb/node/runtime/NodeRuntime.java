@@ -406,7 +406,7 @@ public final class NodeRuntime implements AutoCloseable {
                     trust.tls(),
                     clusterPort,
                     engine,
-                    proxy.endpoint().clients(),
+                    proxy.endpoint(),
                     management.monitor().idleDetector(),
                     failure::complete,
                     memberResources);

@@ -6,7 +6,6 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mongodb.backup.MongoRestores;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
-import io.shareddb.engine.role.Clients;
 import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.InitialLoader;
@@ -16,7 +15,6 @@ import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.endpoint.AbstractEndpoint;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Origin;
-import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.mongodb.admin.MongoAdminClient;
 import io.shareddb.proxy.mongodb.admin.MongoSessionMonitor;
@@ -67,25 +65,20 @@ final class MongoProxy extends AbstractEndpoint<SessionTable<ManagedSession>> im
     }
 
     @Override
-    public Clients clients() {
-        return new SessionClients(node.sessions(), node.metrics()) {
-            @Override
-            public void beforeWrites(EngineProcess engine) {
-                node.host()
-                        .restoreFence()
-                        .ifPresent(fence -> fence.setUnfinished(MongoRestores.hasUnfinishedRestore(engine)));
-            }
+    public void beforeWrites(EngineProcess engine) {
+        node.host()
+                .restoreFence()
+                .ifPresent(fence -> fence.setUnfinished(MongoRestores.hasUnfinishedRestore(engine)));
+    }
 
-            @Override
-            public CompletionStage<Activity> activity() {
-                // A commit that starts during the poll has left the count, but may not appear as executing.
-                int before = node.transactions().count();
-                return super.activity()
-                        .thenApply(polled -> new Activity(
-                                polled.executing(),
-                                Math.max(before, node.transactions().count())));
-            }
-        };
+    @Override
+    public CompletionStage<Activity> activity() {
+        // A commit that starts during the poll has left the count, but may not appear as executing.
+        int before = node.transactions().count();
+        return super.activity()
+                .thenApply(polled -> new Activity(
+                        polled.executing(),
+                        Math.max(before, node.transactions().count())));
     }
 
     @Override

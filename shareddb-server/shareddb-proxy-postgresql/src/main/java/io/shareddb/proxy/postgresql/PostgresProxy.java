@@ -3,7 +3,6 @@ package io.shareddb.proxy.postgresql;
 import io.netty.channel.Channel;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.postgresql.server.PostgresServer;
-import io.shareddb.engine.role.Clients;
 import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.InitialLoader;
@@ -15,7 +14,6 @@ import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.AbstractEndpoint;
 import io.shareddb.proxy.endpoint.Origin;
-import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.postgresql.admin.PostgresAdminClient;
 import io.shareddb.proxy.postgresql.admin.PostgresInitialLoader;
@@ -55,11 +53,6 @@ final class PostgresProxy extends AbstractEndpoint<SessionTable<ClientConnection
     @Override
     protected void accept(Channel channel, Origin origin) {
         ClientConnection.accept(node, sessions, channel, origin);
-    }
-
-    @Override
-    public Clients clients() {
-        return new SessionClients(sessions, node.metrics());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
+import io.shareddb.engine.role.Clients;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.tls.PendingConnections;
 import io.shareddb.log.transport.ChannelHandover;
@@ -21,10 +22,12 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -205,6 +208,25 @@ Channel bound = bind(
         return initial.port() != 0 || bound == null
                 ? initial.port()
                 : ((InetSocketAddress) bound.localAddress()).getPort();
+    }
+
+    @Override
+    public int pollWriterCount() {
+        return metrics.writers().countAndReset();
+    }
+
+    @Override
+    public int pollLostStatementCount() {
+        return (int) metrics.engineConnectionLosses.sumThenReset();
+    }
+
+    @Override
+    public CompletionStage<Activity> activity() {
+        // Each session answers on its event loop, so any command that starts later sees the current role.
+        return sessions.collect(session -> Optional.of(session.workState()))
+                .thenApply(states -> new Activity(
+                        Collections.frequency(states, ManagedSession.WorkState.EXECUTING),
+                        Collections.frequency(states, ManagedSession.WorkState.IN_TRANSACTION)));
     }
 
     /** Stops listening, gives the sessions three seconds to finish their commands, and closes all connections. */

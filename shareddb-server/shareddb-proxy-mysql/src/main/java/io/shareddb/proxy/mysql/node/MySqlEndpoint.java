@@ -5,7 +5,6 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.ReadEviction;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
-import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.WorkerPools;
 import io.shareddb.protocol.auth.AuthWorker;
@@ -20,7 +19,6 @@ import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.endpoint.AbstractEndpoint;
 import io.shareddb.proxy.endpoint.Origin;
-import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.backend.BackendPool;
@@ -143,21 +141,16 @@ WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
     }
 
     @Override
-    public Clients clients() {
-        return new SessionClients(sessions, node.metrics()) {
-            @Override
-            public CompletionStage<List<Long>> evictReads(Set<Long> connections, ReadEviction eviction) {
-                return sessions.collect(session -> session.evictRead(connections, eviction));
-            }
+    public CompletionStage<List<Long>> evictReads(Set<Long> connections, ReadEviction eviction) {
+        return sessions.collect(session -> session.evictRead(connections, eviction));
+    }
 
-            @Override
-            public void beforeWrites(EngineProcess engine) {
-                node.cluster()
-                        .restoreFence()
-                        .ifPresent(fence -> fence.setUnfinished(MySqlRestoreEngine.hasUnfinishedRestore(
-                                MySqlProcess.of(engine).access())));
-            }
-        };
+    @Override
+    public void beforeWrites(EngineProcess engine) {
+        node.cluster()
+                .restoreFence()
+                .ifPresent(fence -> fence.setUnfinished(MySqlRestoreEngine.hasUnfinishedRestore(
+                        MySqlProcess.of(engine).access())));
     }
 
     @Override
