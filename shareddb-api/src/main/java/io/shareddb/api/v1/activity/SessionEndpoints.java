@@ -6,7 +6,6 @@ import io.shareddb.api.admin.activity.SessionSource.NodeSession;
 import io.shareddb.api.admin.activity.SessionSource.SessionView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
-import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.Endpoint.Routing;
@@ -23,25 +22,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** The endpoints that list and kill client sessions on all nodes. Thread-safe. */
 public final class SessionEndpoints implements EndpointGroup {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private final SessionSource source;
-    private final NodeRequests nodes;
-    private final Function<NodeId, String> nodeNames;
+    private final ItemGatherer gatherer;
 
-    /**
-     * Creates the endpoints.
-     *
-     * @param nodeNames returns the display name of a node
-     */
-    public SessionEndpoints(SessionSource source, NodeRequests nodes, Function<NodeId, String> nodeNames) {
+    public SessionEndpoints(SessionSource source, ItemGatherer gatherer) {
         this.source = source;
-        this.nodes = nodes;
-        this.nodeNames = nodeNames;
+        this.gatherer = gatherer;
     }
 
     /**
@@ -69,9 +60,7 @@ public final class SessionEndpoints implements EndpointGroup {
     }
 
     private SessionList listAll(Caller caller) throws IOException {
-        GatheredItems<NodeSession> gathered = GatheredItems.gather(
-                nodes, nodeNames, caller, "/sessions", Map.of(), () -> source.sessions(caller), NodeSession.class);
-        return SessionList.merge(gathered.items(), gathered.missing());
+        return gatherer.gather( caller, "/sessions", Map.of(), () -> source.sessions(caller), NodeSession.class, SessionList::merge);
     }
 
     private Response preview(Caller caller, long id, boolean queryOnly) throws IOException {
@@ -101,8 +90,7 @@ public final class SessionEndpoints implements EndpointGroup {
         if (source.kill(request.caller(), id, !pathSuffix.isEmpty())) {
             return Response.noContent();
         }
-        Peers peers = Peers.broadcast(
-                        nodes,
+        Peers peers = Peers.broadcast(gatherer.nodes(),
                         node -> new ForwardedRequest(
                                 "DELETE",
                                 "/v1/nodes/" + node.value() + "/sessions/" + id + pathSuffix,
@@ -122,7 +110,7 @@ public final class SessionEndpoints implements EndpointGroup {
     private Problem notFoundProblem(long id, Map<NodeId, Optional<ForwardedResponse>> responses) {
         List<String> missing = responses.entrySet().stream()
                 .filter(response -> response.getValue().isEmpty())
-                .map(response -> nodeNames.apply(response.getKey()))
+                .map(response -> gatherer.nodeNames().apply(response.getKey()))
                 .toList();
         return missing.isEmpty()
                 ? noSuchSession(id)

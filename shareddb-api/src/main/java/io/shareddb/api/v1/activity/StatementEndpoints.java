@@ -3,7 +3,6 @@ package io.shareddb.api.v1.activity;
 import io.shareddb.api.admin.activity.StatementSource;
 import io.shareddb.api.admin.activity.StatementSource.DigestTotals;
 import io.shareddb.api.admin.activity.StatementSource.NodeSlowStatement;
-import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
@@ -12,12 +11,10 @@ import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,18 +25,11 @@ public final class StatementEndpoints implements EndpointGroup {
     private static final Pattern RANGE = Pattern.compile("(\\d{1,4})([mhd])");
 
     private final StatementSource source;
-    private final NodeRequests nodes;
-    private final Function<NodeId, String> nodeNames;
+    private final ItemGatherer gatherer;
 
-    /**
-     * Creates the endpoints.
-     *
-     * @param nodeNames returns the display name of a node
-     */
-    public StatementEndpoints(StatementSource source, NodeRequests nodes, Function<NodeId, String> nodeNames) {
+    public StatementEndpoints(StatementSource source, ItemGatherer gatherer) {
         this.source = source;
-        this.nodes = nodes;
-        this.nodeNames = nodeNames;
+        this.gatherer = gatherer;
     }
 
     @Override
@@ -61,28 +51,22 @@ public final class StatementEndpoints implements EndpointGroup {
 
     private StatementList statements(Request request) throws IOException {
         Duration range = parseRange(request);
-        GatheredItems<DigestTotals> gathered = GatheredItems.gather(
-                nodes,
-                nodeNames,
+        return gatherer.gather(
                 request.caller(),
                 "/statements",
                 rangeQuery(request),
                 () -> source.statements(request.caller(), range),
-                DigestTotals.class);
-        return StatementList.merge(gathered.items(), gathered.missing());
+                DigestTotals.class, StatementList::merge);
     }
 
     private SlowStatementList slowStatements(Request request) throws IOException {
         Duration range = parseRange(request);
-        GatheredItems<NodeSlowStatement> gathered = GatheredItems.gather(
-                nodes,
-                nodeNames,
+        return gatherer.gather(
                 request.caller(),
                 "/statements/slow",
                 rangeQuery(request),
                 () -> source.slowStatements(request.caller(), range),
-                NodeSlowStatement.class);
-        return SlowStatementList.merge(gathered.items(), gathered.missing());
+                NodeSlowStatement.class, SlowStatementList::merge);
     }
 
     private static Map<String, String> rangeQuery(Request request) {

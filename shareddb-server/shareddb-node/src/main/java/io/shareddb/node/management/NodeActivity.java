@@ -5,6 +5,7 @@ import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.v1.activity.ItemGatherer;
 import io.shareddb.api.v1.activity.SessionEndpoints;
 import io.shareddb.api.v1.activity.StatementEndpoints;
 import io.shareddb.engine.monitor.StatusReader;
@@ -26,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeActivity implements AutoCloseable {
     private final String nodeName;
     private final ClientEndpoint proxy;
-    private final NodeRequests nodes;
-    private final Function<NodeId, String> nodeNames;
+    private final ItemGatherer gatherer;
     private final AccountRights rights;
     private final EngineMonitor engine;
     private final SlowStatementSampler slowStatements;
@@ -48,19 +48,18 @@ final class NodeActivity implements AutoCloseable {
             Function<NodeId, String> nodeNames) {
         this.nodeName = nodeName;
         this.proxy = proxy;
-        this.nodes = nodes;
-        this.nodeNames = nodeNames;
+        this.gatherer = new ItemGatherer(nodes, nodeNames);
         this.rights = new AccountRights(proxy.monitor());
         this.engine = new EngineMonitor(engine);
         this.slowStatements = new SlowStatementSampler(proxy.monitor(), proxy.statistics(), this.engine);
     }
 
     SessionEndpoints sessionEndpoints() {
-        return new SessionEndpoints(new ClientSessions(nodeName, proxy.monitor(), rights, engine), nodes, nodeNames);
+        return new SessionEndpoints(new ClientSessions(nodeName, proxy.monitor(), rights, engine), gatherer);
     }
 
     StatementEndpoints statementEndpoints() {
-        return new StatementEndpoints(new ProxyStatementSource(nodeName, proxy.statistics(), rights), nodes, nodeNames);
+        return new StatementEndpoints(new ProxyStatementSource(nodeName, proxy.statistics(), rights), gatherer);
     }
 
     /** Returns the metrics in the Prometheus text format. The first call registers them, which is slow. */

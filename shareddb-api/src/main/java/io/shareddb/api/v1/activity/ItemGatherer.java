@@ -12,16 +12,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The combined items of all nodes that responded in time.
+ * Combines the items of all nodes that respond in time. Thread-safe.
  *
- * @param items the items, in no particular order
- * @param missing the names of the nodes that did not respond
+ * @param nodeNames returns the display name of a node
  */
-record GatheredItems<T>(List<T> items, List<String> missing) {
+public record ItemGatherer(NodeRequests nodes, Function<NodeId, String> nodeNames) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** The response of one node. */
@@ -30,16 +30,15 @@ record GatheredItems<T>(List<T> items, List<String> missing) {
     /**
      * Requests {@code /v1/nodes/NODE} followed by {@code pathSuffix} from all peers, and reads the local items while
      * the requests are in flight.
+     *
+     * @param merge receives the items in no particular order, and the names of the nodes that did not respond
      */
-    static <T> GatheredItems<T> gather(
-            NodeRequests nodes,
-            Function<NodeId, String> nodeNames,
+    <T, R> R gather(
             Caller caller,
             String pathSuffix,
             Map<String, String> query,
             Supplier<List<T>> localItems,
-            Class<T> itemType)
-            throws IOException {
+            Class<T> itemType, BiFunction<List<T>, List<String>, R> merge) throws IOException {
         Peers peers = Peers.broadcast(
                         nodes, node -> ForwardedRequest.get("/v1/nodes/" + node.value() + pathSuffix, query, caller))
                 .within(TIMEOUT);
@@ -49,6 +48,6 @@ record GatheredItems<T>(List<T> items, List<String> missing) {
         for (Part<T> part : peers.<Part<T>>collect(type, node -> missing.add(nodeNames.apply(node)))) {
             items.addAll(part.items());
         }
-        return new GatheredItems<>(items, missing);
+        return merge.apply(items, missing);
     }
 }

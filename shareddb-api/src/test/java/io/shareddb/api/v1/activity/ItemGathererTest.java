@@ -17,21 +17,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-class GatheredItemsTest {
+class ItemGathererTest {
     private static final NodeId LOCAL = new NodeId("local");
     private static final NodeId PEER = new NodeId("peer");
     private static final NodeId DOWN = new NodeId("down");
 
+    private record Gathered(List<DigestTotals> items, List<String> missing) {}
+
     @Test
     void combinesTheItemsOfAllNodesAndNamesTheMissingNodes() throws IOException {
-        GatheredItems<DigestTotals> gathered = GatheredItems.gather(
-                new TwoPeers(),
-                NodeId::value,
+        Gathered gathered = new ItemGatherer(new TwoPeers(), NodeId::value).gather(
                 Caller.CLUSTER,
                 "/statements",
                 Map.of(),
                 () -> List.of(totals("SELECT ?")),
-                DigestTotals.class);
+                DigestTotals.class, Gathered::new);
 
         assertThat(gathered.items()).containsExactly(totals("SELECT ?"), totals("DO ?"));
         assertThat(gathered.missing()).containsExactly("down");
