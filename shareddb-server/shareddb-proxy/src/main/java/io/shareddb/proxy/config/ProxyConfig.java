@@ -104,7 +104,6 @@ public record ProxyConfig(
     public static final class Builder {
         private final ProxyConfig original;
         private Ingress ingress;
-        private int eventLoops;
         private Consistency consistency;
         private boolean transactionReplay;
         private boolean unsafeRowChanges;
@@ -115,7 +114,6 @@ public record ProxyConfig(
         private Builder(ProxyConfig original) {
             this.original = original;
             this.ingress = original.ingress;
-            this.eventLoops = original.eventLoops;
             this.consistency = original.consistency;
             this.transactionReplay = original.transactionReplay;
             this.unsafeRowChanges = original.unsafeRowChanges;
@@ -126,11 +124,6 @@ public record ProxyConfig(
 
         public Builder ingress(Ingress ingress) {
             this.ingress = ingress;
-            return this;
-        }
-
-        public Builder eventLoops(int eventLoops) {
-            this.eventLoops = eventLoops;
             return this;
         }
 
@@ -170,7 +163,7 @@ public record ProxyConfig(
                     original.port,
                     original.clients,
                     ingress,
-                    eventLoops,
+ original.eventLoops,
                     consistency,
                     transactionReplay,
                     unsafeRowChanges,

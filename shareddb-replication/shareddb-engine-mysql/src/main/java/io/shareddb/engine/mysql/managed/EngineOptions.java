@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * the role start with the follower's value.
  */
 final class EngineOptions {
+    private static final int CLIENT_CONNECTIONS = 1000;
+
     /** Extra connections for the operator, so that it can connect when clients have used up their limit. */
     private static final int OPERATOR_CONNECTIONS = 32;
 
@@ -37,7 +39,7 @@ final class EngineOptions {
                 "--bind-address=127.0.0.1",
                 "--port=" + config.port(),
                 "--skip-name-resolve",
-                "--max-connections=" + (config.maxConnections() + OPERATOR_CONNECTIONS),
+                "--max-connections=" + (CLIENT_CONNECTIONS + OPERATOR_CONNECTIONS),
                 "--max-allowed-packet=256M",
                 "--character-set-server=utf8mb4",
                 "--default-time-zone=+00:00", // the system time zone differs between nodes

@@ -18,7 +18,6 @@ import java.util.List;
  * @param clients the account that clients use; created with all privileges at the first start of a data directory
  * @param connections creates the operator's connections
  * @param bufferPoolMegabytes the size of the InnoDB buffer pool, at least 5
- * @param maxConnections the maximum number of concurrent client connections, excluding the operator's; at least 10
  * @param stallTimeout the time for which a starting engine may do no work before it is killed
  * @param options additional command line options, which come last and take precedence
  */
@@ -30,7 +29,6 @@ public record ManagedEngineConfig(
         Credentials clients,
         DataSourceFactory connections,
         int bufferPoolMegabytes,
-        int maxConnections,
         Duration stallTimeout,
         List<String> options) {
     public ManagedEngineConfig {
@@ -43,12 +41,9 @@ public record ManagedEngineConfig(
         if (bufferPoolMegabytes < 5) {
             throw new IllegalArgumentException("bufferPoolMegabytes: " + bufferPoolMegabytes + " (expected: >= 5)");
         }
-        if (maxConnections < 10) {
-            throw new IllegalArgumentException("maxConnections: " + maxConnections + " (expected: >= 10)");
-        }
     }
 
-    /** Returns a configuration with a 128 MB buffer pool, 1000 connections and a stall timeout of 60 seconds. */
+    /** Returns a configuration with a 128 MB buffer pool and a stall timeout of 60 seconds. */
     public static ManagedEngineConfig of(
             Path directory,
             Path cache,
@@ -57,7 +52,7 @@ public record ManagedEngineConfig(
             Credentials clients,
             DataSourceFactory connections) {
         return new ManagedEngineConfig(
-                directory, cache, binaries, port, clients, connections, 128, 1000, Duration.ofSeconds(60), List.of());
+                directory, cache, binaries, port, clients, connections, 128, Duration.ofSeconds(60), List.of());
     }
 
     /** Returns the configuration of a small second engine with the same options, on a free port. */
@@ -75,7 +70,6 @@ public record ManagedEngineConfig(
                 clients,
                 connections,
                 megabytes,
-                maxConnections,
                 stallTimeout,
                 options);
     }
@@ -89,7 +83,6 @@ public record ManagedEngineConfig(
                 clients,
                 connections,
                 bufferPoolMegabytes,
-                maxConnections,
                 stallTimeout,
                 extraOptions);
     }

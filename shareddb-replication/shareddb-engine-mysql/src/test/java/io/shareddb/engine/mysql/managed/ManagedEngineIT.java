@@ -255,7 +255,6 @@ class ManagedEngineIT {
                 config.clients(),
                 config.connections(),
                 config.bufferPoolMegabytes(),
-                config.maxConnections(),
                 Duration.ofSeconds(6),
                 config.options()));
     }
