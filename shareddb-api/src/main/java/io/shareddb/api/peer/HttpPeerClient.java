@@ -60,8 +60,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** The client for the {@link ClusterServer} of other nodes. Thread-safe. */
-public final class HttpPeerClient
-        implements PeerClient, OperationClient, SnapshotFetcher, AutoCloseable {
+public final class HttpPeerClient implements PeerClient, OperationClient, SnapshotFetcher, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(20);

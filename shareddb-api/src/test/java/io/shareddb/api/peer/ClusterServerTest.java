@@ -179,8 +179,8 @@ class ClusterServerTest {
             return source;
         }
     };
-    private final ClusterServer server =
-            new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node1", TLS, service);
+    private final ClusterServer server = new ClusterServer(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node1", TLS, service);
 
     private final PeerAddress address =
             new PeerAddress("127.0.0.1", server.address().getPort());
@@ -236,8 +236,8 @@ class ClusterServerTest {
                 + "Content-Type: application/json\r\nContent-Length: 100\r\n\r\n{";
 
         List<String> errors = LogCheck.errorsDuring(() -> {
-            try (ClusterServer plain =
-                            new ClusterServer(new InetSocketAddress(loopback, 0), Optional.empty(), "node1", Optional.empty(), service);
+            try (ClusterServer plain = new ClusterServer(
+                            new InetSocketAddress(loopback, 0), Optional.empty(), "node1", Optional.empty(), service);
                     Socket peer = new Socket(loopback, plain.address().getPort())) {
                 peer.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
                 peer.shutdownOutput();
@@ -310,8 +310,8 @@ class ClusterServerTest {
         CountDownLatch watching = new CountDownLatch(1);
         PeerAddress watched;
         CompletionStage<Void> watch;
-        try (ClusterServer stopping =
-                new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node1", TLS, service)) {
+        try (ClusterServer stopping = new ClusterServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node1", TLS, service)) {
             watched = new PeerAddress("127.0.0.1", stopping.address().getPort());
             watch = client.watchReports(watched, report -> {
                 watching.countDown();
@@ -443,7 +443,8 @@ class ClusterServerTest {
     @Test
     void crossSiteRequestIsRejectedWithoutTls() throws Exception {
         InetSocketAddress anyFreePort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClusterServer plain = new ClusterServer(anyFreePort, Optional.empty(), "node1", Optional.empty(), service);
+        try (ClusterServer plain =
+                        new ClusterServer(anyFreePort, Optional.empty(), "node1", Optional.empty(), service);
                 HttpPeerClient peer = new HttpPeerClient(CALLER, Optional.empty())) {
             int port = plain.address().getPort();
             assertThat(await(peer.fetchReport(new PeerAddress("127.0.0.1", port)))
@@ -596,7 +597,8 @@ class ClusterServerTest {
     @Test
     void portWithoutTlsRefusesAForeignHostName() throws Exception {
         InetSocketAddress anyFreePort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClusterServer plain = new ClusterServer(anyFreePort, Optional.empty(), "node1", Optional.empty(), service)) {
+        try (ClusterServer plain =
+                new ClusterServer(anyFreePort, Optional.empty(), "node1", Optional.empty(), service)) {
             HttpClient browser = HttpClient.newBuilder()
                     .proxy(ProxySelector.of(plain.address()))
                     .build();

@@ -23,7 +23,8 @@ class AdoptionDecisionTest {
     // On Flux, all nodes have the same name.
     private static final Member FIRST = new Member(new NodeId("a"), "db", "10.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
     private static final Member SECOND = new Member(new NodeId("b"), "db", "10.0.0.2", 3307, 7071, 8008, NodeKind.FULL);
-    private static final Membership ADOPTS_FIRST = new Membership("new", "shop", List.of(FIRST, SECOND), FIRST.id(), List.of());
+    private static final Membership ADOPTS_FIRST =
+            new Membership("new", "shop", List.of(FIRST, SECOND), FIRST.id(), List.of());
 
     @Test
     void adoptMustIdentifyExactlyOneNode() {

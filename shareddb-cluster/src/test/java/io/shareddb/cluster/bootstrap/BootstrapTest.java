@@ -479,7 +479,8 @@ class BootstrapTest {
         node.content = Optional.of(content("shop", 1));
         node.start();
         Bootstrap bootstrap = Objects.requireNonNull(node.bootstrap);
-        assertThatThrownBy(() -> bootstrap.acceptPlan(new Membership("one", "shop", List.of(node.member()), null, List.of())))
+        assertThatThrownBy(() ->
+                        bootstrap.acceptPlan(new Membership("one", "shop", List.of(node.member()), null, List.of())))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the engine holds data (expected: none)");
     }

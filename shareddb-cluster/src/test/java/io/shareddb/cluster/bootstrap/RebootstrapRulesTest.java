@@ -181,6 +181,7 @@ class RebootstrapRulesTest {
     }
 
     private static Member member(int number) {
-        return new Member(new NodeId("new" + number), "node" + number, "10.0.0." + number, 3307, 7071, 8008, NodeKind.FULL);
+        return new Member(
+                new NodeId("new" + number), "node" + number, "10.0.0." + number, 3307, 7071, 8008, NodeKind.FULL);
     }
 }

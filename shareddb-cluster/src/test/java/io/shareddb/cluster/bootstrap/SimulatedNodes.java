@@ -107,8 +107,8 @@ final class SimulatedNodes {
         final BootstrapEngine engine = new BootstrapEngine() {
             @Override
             public Optional<EngineProbeResult> probeResult() {
-                return content.map(data ->
-                        new EngineProbeResult(engineKind, data, comparisonStarted ? digest : null, previousOwner, false));
+                return content.map(data -> new EngineProbeResult(
+                        engineKind, data, comparisonStarted ? digest : null, previousOwner, false));
             }
 
             @Override

@@ -19,7 +19,11 @@ class RecoveryPlanTest {
         LocalNode node = LocalNode.open(store, "a");
         Member self = new Member(node.id(), "a", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
         formation = new Membership(
-                "c1", "shop", List.of(self, new Member(new NodeId("b"), "b", "127.0.0.1", 3308, 7073, 8009, NodeKind.FULL)), null, List.of());
+                "c1",
+                "shop",
+                List.of(self, new Member(new NodeId("b"), "b", "127.0.0.1", 3308, 7073, 8009, NodeKind.FULL)),
+                null,
+                List.of());
         node.markFormed(node.acceptPlan(formation));
         plan = new RecoveryPlan("c1", "c2", node.id(), List.of(node.id()), 8, "today", false, null, null);
     }

@@ -34,8 +34,12 @@ class LogReplacementTest {
     private int stepDownCount;
 
     LogReplacementTest() {
-        Membership formation =
-                new Membership("c1", "shop", List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL)), null, List.of());
+        Membership formation = new Membership(
+                "c1",
+                "shop",
+                List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL)),
+                null,
+                List.of());
         local.acceptPlan(formation);
         local.markFormed(formation);
     }

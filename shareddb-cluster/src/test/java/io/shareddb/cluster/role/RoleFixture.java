@@ -157,7 +157,11 @@ final class RoleFixture {
                 0);
         peers.removeIf(peer -> peer.member().name().equals(id));
         peers.add(new PeerStatus(
-                new Member(new NodeId(id), id, "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL), true, status, Duration.ZERO, ""));
+                new Member(new NodeId(id), id, "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL),
+                true,
+                status,
+                Duration.ZERO,
+                ""));
     }
 
     void start() {

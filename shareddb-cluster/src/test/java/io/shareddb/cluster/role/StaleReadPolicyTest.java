@@ -39,7 +39,8 @@ class StaleReadPolicyTest {
     }
 
     private static PeerStatus peer(NodeId id, boolean reachable) {
-        return new PeerStatus(new Member(id, id.value(), "h", 1, 2, 3, NodeKind.FULL), reachable, null, Duration.ZERO, "");
+        return new PeerStatus(
+                new Member(id, id.value(), "h", 1, 2, 3, NodeKind.FULL), reachable, null, Duration.ZERO, "");
     }
 
     private static RoleView view(Optional<NodeId> leader) {

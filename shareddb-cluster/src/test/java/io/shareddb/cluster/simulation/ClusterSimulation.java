@@ -93,7 +93,8 @@ final class ClusterSimulation {
     /** Returns a member whose id contains {@code number} and whose ports are derived from {@code addressSlot}. */
     private static Member member(int number, int addressSlot) {
         int port = FIRST_PORT + addressSlot * 10;
-        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2, NodeKind.FULL);
+        return new Member(
+                new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2, NodeKind.FULL);
     }
 
     private @Nullable ModelNode nodeAt(PeerAddress address) {

@@ -259,7 +259,8 @@ final class ModelNode {
                     localMember.host(),
                     localMember.clientPort(),
                     localMember.clusterPort(),
-                    localMember.adminPort(), NodeKind.FULL);
+                    localMember.adminPort(),
+                    NodeKind.FULL);
             disk = new MemoryDisk("disk of " + localMember.id());
         }
         environment.trace().accept(localMember.id() + " starts");

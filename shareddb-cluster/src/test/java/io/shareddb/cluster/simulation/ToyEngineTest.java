@@ -132,7 +132,8 @@ class ToyEngineTest {
 
     private static Member member(int number) {
         int port = 7000 + 10 * number;
-        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2, NodeKind.FULL);
+        return new Member(
+                new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2, NodeKind.FULL);
     }
 
     private @Nullable ModelNode runningNodeAt(PeerAddress address) {

@@ -112,7 +112,9 @@ class RecoverCommandTest {
                 List.of(
                         member(local.id(), "node1", CLOSED_PORT),
                         member(SECOND_NODE, "node2", port),
-                        member(LOST_NODE, "node3", CLOSED_PORT)), null, List.of());
+                        member(LOST_NODE, "node3", CLOSED_PORT)),
+                null,
+                List.of());
         local.acceptPlan(membership);
         local.markFormed(membership);
         try (Disk disk = DirectoryDisk.open(new NodeLayout(nodeDirectory).log())) {
@@ -138,7 +140,11 @@ class RecoverCommandTest {
                 Map.of());
         Optional<NodeTls> tls = NodeTrust.of(config).tls();
         ClusterServer started = new ClusterServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty(), "node2", tls, new ReportOnlyService());
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Optional.empty(),
+                "node2",
+                tls,
+                new ReportOnlyService());
         server = started;
         return started.address().getPort();
     }

@@ -24,5 +24,4 @@ public record ManagementAccess(
         Optional<SSLContext> tls,
         Optional<AuditWriter> audit,
         Optional<IdempotencyKeys> idempotencyKeys,
-        boolean openMetrics) {
-}
+        boolean openMetrics) {}

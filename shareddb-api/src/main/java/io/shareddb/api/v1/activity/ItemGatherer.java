@@ -38,7 +38,9 @@ public record ItemGatherer(NodeRequests nodes, Function<NodeId, String> nodeName
             String pathSuffix,
             Map<String, String> query,
             Supplier<List<T>> localItems,
-            Class<T> itemType, BiFunction<List<T>, List<String>, R> merge) throws IOException {
+            Class<T> itemType,
+            BiFunction<List<T>, List<String>, R> merge)
+            throws IOException {
         Peers peers = Peers.broadcast(
                         nodes, node -> ForwardedRequest.get("/v1/nodes/" + node.value() + pathSuffix, query, caller))
                 .within(TIMEOUT);

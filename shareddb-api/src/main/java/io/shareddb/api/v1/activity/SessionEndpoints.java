@@ -60,7 +60,8 @@ public final class SessionEndpoints implements EndpointGroup {
     }
 
     private SessionList listAll(Caller caller) throws IOException {
-        return gatherer.gather( caller, "/sessions", Map.of(), () -> source.sessions(caller), NodeSession.class, SessionList::merge);
+        return gatherer.gather(
+                caller, "/sessions", Map.of(), () -> source.sessions(caller), NodeSession.class, SessionList::merge);
     }
 
     private Response preview(Caller caller, long id, boolean queryOnly) throws IOException {
@@ -90,7 +91,8 @@ public final class SessionEndpoints implements EndpointGroup {
         if (source.kill(request.caller(), id, !pathSuffix.isEmpty())) {
             return Response.noContent();
         }
-        Peers peers = Peers.broadcast(gatherer.nodes(),
+        Peers peers = Peers.broadcast(
+                        gatherer.nodes(),
                         node -> new ForwardedRequest(
                                 "DELETE",
                                 "/v1/nodes/" + node.value() + "/sessions/" + id + pathSuffix,

@@ -56,7 +56,8 @@ public final class StatementEndpoints implements EndpointGroup {
                 "/statements",
                 rangeQuery(request),
                 () -> source.statements(request.caller(), range),
-                DigestTotals.class, StatementList::merge);
+                DigestTotals.class,
+                StatementList::merge);
     }
 
     private SlowStatementList slowStatements(Request request) throws IOException {
@@ -66,7 +67,8 @@ public final class StatementEndpoints implements EndpointGroup {
                 "/statements/slow",
                 rangeQuery(request),
                 () -> source.slowStatements(request.caller(), range),
-                NodeSlowStatement.class, SlowStatementList::merge);
+                NodeSlowStatement.class,
+                SlowStatementList::merge);
     }
 
     private static Map<String, String> rangeQuery(Request request) {

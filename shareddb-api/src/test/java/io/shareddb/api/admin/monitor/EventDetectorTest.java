@@ -69,7 +69,8 @@ class EventDetectorTest {
         }
 
         private static Member member(NodeId id, int number) {
-            return new Member(id, "node" + number, "127.0.0.1", 3306 + number, 7070 + number, 8007 + number, NodeKind.FULL);
+            return new Member(
+                    id, "node" + number, "127.0.0.1", 3306 + number, 7070 + number, 8007 + number, NodeKind.FULL);
         }
 
         @Override

@@ -331,7 +331,8 @@ class ManagementServerTest {
         }
 
         private Member peer(String id, String name, int offset) {
-            return new Member(new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset, NodeKind.FULL);
+            return new Member(
+                    new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset, NodeKind.FULL);
         }
     }
 

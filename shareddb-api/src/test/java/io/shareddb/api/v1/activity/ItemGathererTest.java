@@ -26,12 +26,14 @@ class ItemGathererTest {
 
     @Test
     void combinesTheItemsOfAllNodesAndNamesTheMissingNodes() throws IOException {
-        Gathered gathered = new ItemGatherer(new TwoPeers(), NodeId::value).gather(
-                Caller.CLUSTER,
-                "/statements",
-                Map.of(),
-                () -> List.of(totals("SELECT ?")),
-                DigestTotals.class, Gathered::new);
+        Gathered gathered = new ItemGatherer(new TwoPeers(), NodeId::value)
+                .gather(
+                        Caller.CLUSTER,
+                        "/statements",
+                        Map.of(),
+                        () -> List.of(totals("SELECT ?")),
+                        DigestTotals.class,
+                        Gathered::new);
 
         assertThat(gathered.items()).containsExactly(totals("SELECT ?"), totals("DO ?"));
         assertThat(gathered.missing()).containsExactly("down");

@@ -96,7 +96,8 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     private synchronized void load(Path file) throws IOException {
-        long validBytes = CheckpointFile.read(file, header -> headers.put(GenerationKey.of(header), header), this::addInMemory);
+        long validBytes =
+                CheckpointFile.read(file, header -> headers.put(GenerationKey.of(header), header), this::addInMemory);
         if (validBytes < Files.size(file)) {
             log.warn("index file {} is damaged after {} bytes: ignoring the rest", file, validBytes);
             CheckpointFile.openForAppend(file, validBytes).close();

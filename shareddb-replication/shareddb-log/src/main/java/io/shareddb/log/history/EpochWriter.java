@@ -252,8 +252,7 @@ public final class EpochWriter<T> implements AutoCloseable {
 
     private void onBatchAppended(InFlightBatch<T> batch, @Nullable Throwable failure) {
         if (failure != null) {
-            endEpoch(
-                    Failures.unwrap(failure));
+            endEpoch(Failures.unwrap(failure));
             return;
         }
         LogHistory.OpenEpoch current = history.openEpoch();

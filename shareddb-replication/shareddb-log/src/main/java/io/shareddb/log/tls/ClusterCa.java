@@ -75,7 +75,8 @@ final class ClusterCa {
         for (int candidate = 0; ; candidate++) {
             BigInteger scalar = new BigInteger(
                     1,
-                    Sha256.hmac(secret, 
+                    Sha256.hmac(
+                            secret,
                             ByteBuffer.allocate(Integer.BYTES).putInt(candidate).array()));
             if (scalar.signum() > 0 && scalar.compareTo(P256.getN()) < 0) {
                 return scalar;

@@ -82,8 +82,7 @@ class TruthfulHealthIT {
         leader.execute("INSERT INTO " + table + " VALUES (1)");
         long engine = leader.enginePid();
         // The files vanish at once. Otherwise the node could start a new engine during the deletion.
-        Folders.delete(
-                Files.move(Layout.of(leader).data(), cluster.directory().resolve("deleted-data")));
+        Folders.delete(Files.move(Layout.of(leader).data(), cluster.directory().resolve("deleted-data")));
         Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
         cluster.awaitHealthy();
         cluster.leader().execute("INSERT INTO " + table + " VALUES (2)");

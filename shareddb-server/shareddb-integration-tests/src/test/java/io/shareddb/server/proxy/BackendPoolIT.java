@@ -54,7 +54,18 @@ class BackendPoolIT {
     void start() throws Exception {
         ProxyConfig defaults =
                 ProxyConfigs.withInactivityTimeouts(TestProxy.config(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        ProxyConfig config = new ProxyConfig(defaults.host(), defaults.port(), defaults.clients(), defaults.ingress(), /* eventLoops= */ 1, defaults.consistency(), defaults.transactionReplay(), defaults.unsafeRowChanges(), defaults.limits(), defaults.timeouts(), defaults.tls());
+        ProxyConfig config = new ProxyConfig(
+                defaults.host(),
+                defaults.port(),
+                defaults.clients(),
+                defaults.ingress(),
+                /* eventLoops= */ 1,
+                defaults.consistency(),
+                defaults.transactionReplay(),
+                defaults.unsafeRowChanges(),
+                defaults.limits(),
+                defaults.timeouts(),
+                defaults.tls());
         leader = TestProxy.startLeader(engine, config);
         follower = TestProxy.startFollower(leader, engine, config);
     }

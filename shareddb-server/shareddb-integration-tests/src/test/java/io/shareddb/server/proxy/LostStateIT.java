@@ -511,8 +511,8 @@ class LostStateIT {
 
     private void switchOver(int epoch) {
         leader.cluster.beginSwitchover();
-        TestProxy.eventually(() ->
-                leader.proxy.activity().toCompletableFuture().join().executing() == 0);
+        TestProxy.eventually(
+                () -> leader.proxy.activity().toCompletableFuture().join().executing() == 0);
         follower.cluster.peersReachable = true;
         follower.cluster.becomeFollower(epoch, FakeCluster.A, leader); // The news overtakes the handover.
         changeLeader(epoch);

@@ -212,7 +212,8 @@ final class BackupCommands {
                     in.transferTo(out);
                 }
             }
-            if (!Sha256.hex(Files.newInputStream(partialFile)).equals(manifest.path("sha256").asText())) {
+            if (!Sha256.hex(Files.newInputStream(partialFile))
+                    .equals(manifest.path("sha256").asText())) {
                 Files.delete(partialFile);
                 throw new IOException(
                         "the downloaded file does not match the backup's checksum and was deleted. Run the"

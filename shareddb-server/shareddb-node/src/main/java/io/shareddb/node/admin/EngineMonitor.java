@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineMonitor implements AutoCloseable {
     private final Supplier<Optional<StatusReader>> engine;
-    private final ExecutorService executor = WorkerPools.create(1, WorkerPools.UNBOUNDED, DaemonThreads.factory("engine-monitor"));
+    private final ExecutorService executor =
+            WorkerPools.create(1, WorkerPools.UNBOUNDED, DaemonThreads.factory("engine-monitor"));
     private final CachedQuery<Long, ConnectionActivity> connections =
             new CachedQuery<>(StatusReader::connections, Duration.ofMillis(500));
     private final CachedQuery<EngineMetric, Double> metrics =

@@ -32,7 +32,8 @@ final class EnginePort {
         }
         Optional<Integer> storedPort = read(layout.enginePort());
         if (storedPort.isPresent()
-                && (isOrphanedEngineRunning(layout) || EngineResources.tryBind(storedPort.get()).isPresent())) {
+                && (isOrphanedEngineRunning(layout)
+                        || EngineResources.tryBind(storedPort.get()).isPresent())) {
             return storedPort.get();
         }
         int port = choose(config.ports());
@@ -54,7 +55,8 @@ final class EnginePort {
             }
             offset = ThreadLocalRandom.current().nextInt(PORT_COUNT);
         }
-        return EngineResources.tryBind(0).orElseThrow(() -> new IOException("no free port on 127.0.0.1 for the engine"));
+        return EngineResources.tryBind(0)
+                .orElseThrow(() -> new IOException("no free port on 127.0.0.1 for the engine"));
     }
 
     private static Optional<Integer> read(Path file) throws IOException {

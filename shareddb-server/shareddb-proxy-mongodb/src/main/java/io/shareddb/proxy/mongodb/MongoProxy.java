@@ -41,8 +41,7 @@ final class MongoProxy extends AbstractEndpoint<SessionTable<ManagedSession>> im
         super(new State<>(node.currentConfig(), node.metrics(), node.sessions()));
         this.node = node;
         this.registration = node.host().onChange(role -> node.sessions().forEach(ManagedSession::roleChanged));
-        loops()
-                .scheduleWithFixedDelay(
+        loops().scheduleWithFixedDelay(
                         () -> node.sessions().forEach(session -> session.checkIdle(System.nanoTime(), false)),
                         1,
                         1,
@@ -66,9 +65,7 @@ final class MongoProxy extends AbstractEndpoint<SessionTable<ManagedSession>> im
 
     @Override
     public void beforeWrites(EngineProcess engine) {
-        node.host()
-                .restoreFence()
-                .ifPresent(fence -> fence.setUnfinished(MongoRestores.hasUnfinishedRestore(engine)));
+        node.host().restoreFence().ifPresent(fence -> fence.setUnfinished(MongoRestores.hasUnfinishedRestore(engine)));
     }
 
     @Override
@@ -77,8 +74,7 @@ final class MongoProxy extends AbstractEndpoint<SessionTable<ManagedSession>> im
         int before = node.transactions().count();
         return super.activity()
                 .thenApply(polled -> new Activity(
-                        polled.executing(),
-                        Math.max(before, node.transactions().count())));
+                        polled.executing(), Math.max(before, node.transactions().count())));
     }
 
     @Override

@@ -112,7 +112,15 @@ class StatementStatisticsTest {
         for (int i = 1; i <= 1_000; i++) {
             StatementSample sample = new StatementSample(i * 1_000L, true, false, false, 0, 0);
             slow.add(new SlowStatement(
-                    clock.get(), 1, false, 0, "app", "shop", "SELECT " + i, sample, new SlowStatement.Waits(0, 0, 0, null, null)));
+                    clock.get(),
+                    1,
+                    false,
+                    0,
+                    "app",
+                    "shop",
+                    "SELECT " + i,
+                    sample,
+                    new SlowStatement.Waits(0, 0, 0, null, null)));
         }
         assertThat(slow.since(Duration.ofHours(1)))
                 .hasSize(100)

@@ -29,21 +29,22 @@ import java.util.concurrent.TimeUnit;
 /** The PostgreSQL proxy of a node. Thread-safe. */
 final class PostgresProxy extends AbstractEndpoint<SessionTable<ClientConnection>> implements NodeProxy {
     private static final int IDLE_CHECK_SECONDS = 2;
-    private static final List<String> PIN_LABELS = Arrays.stream(StateKind.values()).filter(StateKind::pins).map(StateKind::label).toList();
+    private static final List<String> PIN_LABELS = Arrays.stream(StateKind.values())
+            .filter(StateKind::pins)
+            .map(StateKind::label)
+            .toList();
 
     private final ProxyNode node;
     private final Topology.Registration registration;
 
     PostgresProxy(ProxyConfig initial, WireProtocol.LoginPolicy logins, ProxyHost host) {
         super(State.create(initial, PIN_LABELS, SessionTable::new));
-        this.node = ProxyNode.create(
-                currentConfig::get, logins, host, metrics(), loops().next());
+        this.node = ProxyNode.create(currentConfig::get, logins, host, metrics(), loops().next());
         this.registration = host.onChange(role -> {
             node.roleChanged();
             sessions.forEach(ClientConnection::roleChanged);
         });
-        var unused = loops()
-                .scheduleAtFixedRate(
+        var unused = loops().scheduleAtFixedRate(
                         () -> sessions.forEach(connection -> connection.checkIdle(System.nanoTime(), false)),
                         IDLE_CHECK_SECONDS,
                         IDLE_CHECK_SECONDS,

@@ -163,7 +163,7 @@ public record ProxyConfig(
                     original.port,
                     original.clients,
                     ingress,
- original.eventLoops,
+                    original.eventLoops,
                     consistency,
                     transactionReplay,
                     unsafeRowChanges,

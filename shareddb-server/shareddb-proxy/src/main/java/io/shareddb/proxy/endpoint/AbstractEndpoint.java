@@ -7,7 +7,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.shareddb.engine.role.Clients;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.tls.PendingConnections;
 import io.shareddb.log.transport.ChannelHandover;
@@ -68,7 +67,8 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
                 ProxyConfig initial, List<String> pinLabels, BiFunction<SecureRandom, Admission, T> newTable) {
             AtomicReference<ProxyConfig> config = new AtomicReference<>(initial);
             ProxyMetrics metrics = new ProxyMetrics(pinLabels);
-            return new State<>(config, metrics, newTable.apply(new SecureRandom(), new Admission(config::get, metrics)));
+            return new State<>(
+                    config, metrics, newTable.apply(new SecureRandom(), new Admission(config::get, metrics)));
         }
     }
 
@@ -94,7 +94,7 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
         if (listener == null && !closed) {
             var pending = new PendingConnections(initial.limits().maxUnauthenticated());
             Consumer<Channel> acceptor = channel -> accept(channel, Origin.CLIENT);
-Channel bound = bind(
+            Channel bound = bind(
                     initial.host(),
                     initial.port(),
                     channel ->
@@ -115,7 +115,8 @@ Channel bound = bind(
     public synchronized InetSocketAddress apiAddress() {
         try {
             if (apiAddress == null) {
-                apiAddress = (InetSocketAddress) bind("127.0.0.1", 0, this::acceptApi).localAddress();
+                apiAddress = (InetSocketAddress)
+                        bind("127.0.0.1", 0, this::acceptApi).localAddress();
             }
             return apiAddress;
         } catch (IOException e) {

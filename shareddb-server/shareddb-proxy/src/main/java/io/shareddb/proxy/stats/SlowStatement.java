@@ -39,6 +39,5 @@ public record SlowStatement(
             long majority,
             long lock,
             @Nullable String blocker,
-            @Nullable Long rowsRead) {
-    }
+            @Nullable Long rowsRead) {}
 }

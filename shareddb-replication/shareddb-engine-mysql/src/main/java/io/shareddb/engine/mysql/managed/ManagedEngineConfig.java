@@ -63,15 +63,7 @@ public record ManagedEngineConfig(
 
     public ManagedEngineConfig withBufferPoolMegabytes(int megabytes) {
         return new ManagedEngineConfig(
-                directory,
-                cache,
-                binaries,
-                port,
-                clients,
-                connections,
-                megabytes,
-                stallTimeout,
-                options);
+                directory, cache, binaries, port, clients, connections, megabytes, stallTimeout, options);
     }
 
     public ManagedEngineConfig withOptions(List<String> extraOptions) {

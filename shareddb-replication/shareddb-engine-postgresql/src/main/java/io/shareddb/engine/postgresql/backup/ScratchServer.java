@@ -112,7 +112,6 @@ public final class ScratchServer implements ScratchInstance {
         }
     }
 
-
     /** Extracts a backup, and verifies it by letting the engine recover it to a consistent state. */
     @Override
     public Optional<String> load(InputStream dump, boolean trusted, String database, TaskContext taskContext)

@@ -32,7 +32,6 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * Stores the origins of the transactions that this node accepted. Thread-safe. All methods except {@link #record}

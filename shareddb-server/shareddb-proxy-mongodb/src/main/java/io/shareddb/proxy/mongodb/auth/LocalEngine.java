@@ -19,7 +19,8 @@ public final class LocalEngine implements AutoCloseable {
     private static final int MAX_QUEUED_TASKS = 10_000;
 
     private final ProxyHost host;
-    private final ExecutorService executor = WorkerPools.create(THREADS, MAX_QUEUED_TASKS, DaemonThreads.factory("proxy-logins"));
+    private final ExecutorService executor =
+            WorkerPools.create(THREADS, MAX_QUEUED_TASKS, DaemonThreads.factory("proxy-logins"));
 
     public LocalEngine(ProxyHost host) {
         this.host = host;

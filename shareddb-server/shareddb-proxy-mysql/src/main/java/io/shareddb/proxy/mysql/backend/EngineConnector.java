@@ -117,8 +117,8 @@ public final class EngineConnector {
                         attempt.login().engineConfig(attempt.database()).withTls(attempt.tls()),
                         attempt.route(),
                         Backend.Owner.NONE)
-                .exceptionallyCompose(
-                        failure -> CompletableFuture.failedFuture(engineRoute.translateFailure(Failures.unwrap(failure))))
+                .exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(engineRoute.translateFailure(Failures.unwrap(failure))))
                 .thenCompose(engineRoute::verifyAccount)
                 .exceptionallyCompose(failure -> {
                     Throwable cause = Failures.unwrap(failure);

@@ -13,8 +13,7 @@ public final class BinlogReaders {
 
     private final Semaphore permits = new Semaphore(MAX_READERS);
     private final ThreadFactory threadFactory = new DefaultThreadFactory("binlog-reader", true);
-    private final Executor lookups =
-            WorkerPools.create(1, 1000, threadFactory);
+    private final Executor lookups = WorkerPools.create(1, 1000, threadFactory);
 
     /** Runs {@code dump} on a new thread. Returns false if the maximum number of readers is already running. */
     public boolean start(Runnable dump) {

@@ -17,7 +17,8 @@ public interface ClusterAccess {
 
     /** Returns whether this node's engine is known to have applied the last account change. */
     default boolean hasCurrentAccounts() {
-        return topology().role().writable() || accountsSeq() <= topology().history().appliedSeq();
+        return topology().role().writable()
+                || accountsSeq() <= topology().history().appliedSeq();
     }
 
     /** Returns {@code VERSION()} of an engine of the oldest series in the cluster; empty if it is unknown. */

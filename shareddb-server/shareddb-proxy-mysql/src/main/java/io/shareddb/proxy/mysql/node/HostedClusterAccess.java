@@ -140,8 +140,9 @@ final class HostedClusterAccess implements ClusterAccess {
     private Optional<String> accountSyncStatement(MySqlProcess engine) {
         return hasCurrentAccounts()
                 ? Optional.empty()
-                : Optional.of(
-                        engine.flavor().sessions().awaitAppliedQuery(host.history().position(), ACCOUNT_SYNC_TIMEOUT));
+                : Optional.of(engine.flavor()
+                        .sessions()
+                        .awaitAppliedQuery(host.history().position(), ACCOUNT_SYNC_TIMEOUT));
     }
 
     private boolean awaitApplied(AdminSession session, long seq) {

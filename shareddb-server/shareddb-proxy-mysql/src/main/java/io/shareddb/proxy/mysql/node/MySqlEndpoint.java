@@ -64,8 +64,7 @@ public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
             ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, FailedLogins failedLogins) {
         super(State.create(initial, StateKind.pinLabels(), SessionRegistry::new));
         SecureRandom random = new SecureRandom();
-        this.node =
-                new ProxyNode(currentConfig::get, cluster, new EngineCache(cluster), metrics());
+        this.node = new ProxyNode(currentConfig::get, cluster, new EngineCache(cluster), metrics());
         this.auth = new Authentication(
                 accounts, ApiLogin.create(random), failedLogins, new AuthWorker(authExecutor), random);
         this.pool = new BackendPool(
@@ -73,8 +72,8 @@ public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
                         .dividedBy(2),
                 node.metrics(),
                 cluster::accountsSeq);
-        this.watermark =
-                new AppliedWatermark(node.cluster().history(), initial.timeouts().ownWriteWait());
+        this.watermark = new AppliedWatermark(
+                node.cluster().history(), initial.timeouts().ownWriteWait());
         this.outcomes = new OutcomeResolver(node.cluster());
         IdleReaper idleReaper = new IdleReaper(initial, sessions, pool);
         EngineConnector connector = new EngineConnector();
@@ -90,7 +89,7 @@ public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
                 statistics,
                 memory,
                 // One thread bounds the heap usage of checks, and the budget for long statements bounds the queue.
-WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
+                WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
         this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
         idleReaper.start(loops());
         this.registration = node.cluster().onChange(this::roleChanged);
