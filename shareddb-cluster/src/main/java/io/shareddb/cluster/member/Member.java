@@ -24,6 +24,11 @@ public record Member(
         checkPort("adminPort", adminPort);
     }
 
+    /** Creates a member of kind {@link NodeKind#FULL}. */
+    public Member(NodeId id, String name, String host, int clientPort, int clusterPort, int adminPort) {
+        this(id, name, host, clientPort, clusterPort, adminPort, NodeKind.FULL);
+    }
+
     private static void checkPort(String name, int port) {
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException(name + ": " + port + " (expected: 1 to 65535)");

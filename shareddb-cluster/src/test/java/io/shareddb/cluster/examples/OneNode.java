@@ -7,7 +7,6 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.peer.OperationClient;
 import io.shareddb.cluster.peer.PeerClient;
@@ -59,7 +58,7 @@ public final class OneNode {
             throws InterruptedException {
         StateStore store = new FileStateStore(directory);
         LocalNode local = LocalNode.open(store, "node1"); // The id is generated once, at the first start.
-        Member own = new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
+        Member own = new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008);
         Bootstrap bootstrap = new Bootstrap(
                 local,
                 own,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.ToyFamily;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotInstallerTest {
     private static PeerStatus peer(String id, NodeState state, double lag, boolean reachable) {
-        Member member = new Member(new NodeId(id), id, "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
+        Member member = new Member(new NodeId(id), id, "127.0.0.1", 3307, 7071, 8008);
         NodeStatus status = new NodeStatus(state, "", 1, null, false, true, 9, 9, lag, 1, null, null, null);
         return new PeerStatus(member, reachable, status, Duration.ZERO, "");
     }

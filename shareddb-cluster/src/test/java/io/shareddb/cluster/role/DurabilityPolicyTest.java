@@ -3,7 +3,6 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
@@ -29,7 +28,7 @@ class DurabilityPolicyTest {
 
     private void setPeerState(NodeId other, NodeState state) {
         node.peers.removeIf(peer -> peer.member().id().equals(other));
-        Member member = new Member(other, other.value(), "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL);
+        Member member = new Member(other, other.value(), "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(state, "", 1, null, false, true, 0, 0, 0, 1, null, null, null);
         node.peers.add(new PeerStatus(member, true, status, Duration.ZERO, ""));
         node.idleDetector.recordActivity(); // The poller of a real node does the same.

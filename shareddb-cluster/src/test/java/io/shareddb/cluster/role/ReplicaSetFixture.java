@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemoryStateStore;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
@@ -54,7 +53,7 @@ abstract class ReplicaSetFixture {
     }
 
     void report(String name, boolean reachable, NodeStatus status) {
-        Member member = new Member(new NodeId(name), name, name + ".example", 1, 2, 3, NodeKind.FULL);
+        Member member = new Member(new NodeId(name), name, name + ".example", 1, 2, 3);
         peers.put(name, new PeerStatus(member, reachable, status, Duration.ZERO, ""));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemoryStateStore;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
@@ -114,7 +113,7 @@ final class RoleFixture {
 
     /** Adds a follower that can provide snapshots and has applied the history up to {@code appliedSeq}. */
     void addDonor(long appliedSeq) {
-        Member donor = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL);
+        Member donor = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
                 NodeState.FOLLOWING, "", 1, null, false, true, appliedSeq, appliedSeq, 0, 1, null, null, null);
         peers.add(new PeerStatus(donor, true, status, Duration.ZERO, ""));
@@ -122,7 +121,7 @@ final class RoleFixture {
 
     /** Adds a peer that reports itself as the leader and has committed up to {@code committedSeq}. */
     void addLeader(long epoch, long committedSeq) {
-        Member leader = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL);
+        Member leader = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
                 NodeState.LEADING, "", epoch, PEER_ID, true, true, committedSeq, committedSeq, 0, 1, null, null, null);
         peers.add(new PeerStatus(leader, true, status, Duration.ZERO, ""));
@@ -130,7 +129,7 @@ final class RoleFixture {
 
     /** Adds a follower whose engine has the given version. */
     void addFollower(String version) {
-        Member follower = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL);
+        Member follower = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009);
         EngineSummary engine = new EngineSummary("MariaDB", version, 1, 3306);
         NodeStatus status =
                 new NodeStatus(NodeState.FOLLOWING, "", 1, null, false, true, 0, 0, 0, 1, engine, null, null);
@@ -157,11 +156,7 @@ final class RoleFixture {
                 0);
         peers.removeIf(peer -> peer.member().name().equals(id));
         peers.add(new PeerStatus(
-                new Member(new NodeId(id), id, "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL),
-                true,
-                status,
-                Duration.ZERO,
-                ""));
+                new Member(new NodeId(id), id, "127.0.0.1", 3308, 7072, 8009), true, status, Duration.ZERO, ""));
     }
 
     void start() {

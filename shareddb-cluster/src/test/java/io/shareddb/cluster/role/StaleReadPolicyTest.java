@@ -3,7 +3,6 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.engine.role.NodeState;
@@ -39,8 +38,7 @@ class StaleReadPolicyTest {
     }
 
     private static PeerStatus peer(NodeId id, boolean reachable) {
-        return new PeerStatus(
-                new Member(id, id.value(), "h", 1, 2, 3, NodeKind.FULL), reachable, null, Duration.ZERO, "");
+        return new PeerStatus(new Member(id, id.value(), "h", 1, 2, 3), reachable, null, Duration.ZERO, "");
     }
 
     private static RoleView view(Optional<NodeId> leader) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.FakeLog;
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
@@ -26,7 +25,7 @@ class SuccessorSelectorTest {
     private static final NodeId LOCAL_ID = new NodeId("own");
 
     private static PeerStatus follower(String name, double lagSeconds) {
-        Member member = new Member(new NodeId(name), name, "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
+        Member member = new Member(new NodeId(name), name, "127.0.0.1", 3307, 7071, 8008);
         NodeStatus status = new NodeStatus(
                 NodeState.FOLLOWING, "", 1, LOCAL_ID, false, true, 9, 5, lagSeconds, 1, null, null, null);
         return new PeerStatus(member, true, status, Duration.ZERO, "");

@@ -6,7 +6,6 @@ import io.shareddb.api.admin.monitor.ClusterView.Quorum;
 import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
@@ -69,8 +68,7 @@ class EventDetectorTest {
         }
 
         private static Member member(NodeId id, int number) {
-            return new Member(
-                    id, "node" + number, "127.0.0.1", 3306 + number, 7070 + number, 8007 + number, NodeKind.FULL);
+            return new Member(id, "node" + number, "127.0.0.1", 3306 + number, 7070 + number, 8007 + number);
         }
 
         @Override

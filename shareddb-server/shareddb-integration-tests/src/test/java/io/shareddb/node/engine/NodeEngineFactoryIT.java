@@ -7,7 +7,6 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.log.position.LogMark;
 import io.shareddb.node.config.internal.NodeConfig;
@@ -32,7 +31,7 @@ class NodeEngineFactoryIT {
         Membership plan = new Membership(
                 "new",
                 "shop",
-                List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL)),
+                List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008)),
                 local.id(),
                 List.of(),
                 new RebuildPoint("old", 1, 9, new LogMark(12, 0)));

@@ -11,7 +11,6 @@ import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.NodeId;
@@ -197,7 +196,7 @@ final class ArchiveSimulation implements AutoCloseable {
     }
 
     private SimulatedHistory newCluster(@Nullable RebuildPoint origin) {
-        Member member = new Member(new NodeId("n1"), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
+        Member member = new Member(new NodeId("n1"), "node1", "127.0.0.1", 3307, 7071, 8008);
         SimulatedHistory history = new SimulatedHistory(
                 new Membership("c" + histories.size(), "shop", List.of(member), null, List.of(), origin),
                 newDirectory());

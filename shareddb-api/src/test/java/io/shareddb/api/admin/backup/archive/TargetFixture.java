@@ -7,7 +7,6 @@ import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.LogMark;
@@ -64,7 +63,7 @@ final class TargetFixture implements AutoCloseable {
     }
 
     private FakeArchiveHost node(String cluster, @Nullable RebuildPoint origin) throws IOException {
-        Member member = new Member(new NodeId("n1"), "node1", "127.0.0.1", 3307, 7071, 8008, NodeKind.FULL);
+        Member member = new Member(new NodeId("n1"), "node1", "127.0.0.1", 3307, 7071, 8008);
         Membership membership = new Membership(cluster, "shop", List.of(member), null, List.of(), origin);
         FakeArchiveHost node = new FakeArchiveHost(this, membership, newDirectory());
         nodes.add(node);

@@ -193,8 +193,8 @@ public final class SessionState {
     }
 
     /**
-     * Returns whether the backends hold no state that this session needs, apart from its {@link #insertIdUnknown insert
-     * id}. Stored procedures and functions may leave state that the proxy cannot detect.
+     * Returns whether the backends hold no state that this session needs, apart from its last insert
+     * id. Stored procedures and functions may leave state that the proxy cannot detect.
      */
     public boolean isMultiplexable() {
         return isClean() && !peerSetting && !prepared.hasLongDataAtEngine();
