@@ -5,6 +5,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
@@ -28,12 +29,12 @@ import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.snapshot.SnapshotFormat;
+import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.history.CommitPoint;
-import io.shareddb.log.history.LeadershipListener;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.history.TransactionCursor;
 import io.shareddb.log.history.TransactionRecord;
@@ -258,7 +259,8 @@ final class ModelNode {
                     localMember.host(),
                     localMember.clientPort(),
                     localMember.clusterPort(),
-                    localMember.adminPort());
+                    localMember.adminPort(),
+                    NodeKind.FULL);
             disk = new MemoryDisk("disk of " + localMember.id());
         }
         environment.trace().accept(localMember.id() + " starts");

@@ -16,9 +16,11 @@ import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.OpenApiDocument;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.OperationException;
@@ -101,7 +103,7 @@ class ManagementServerTest {
         cluster = new ClusterEndpointsFixture(new Service(), new SingleNodeRequests(A));
         server = new ManagementServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                ManagementAccess.trustingLocalClients(),
+                trustingLocalClients(),
                 new Service(),
                 () -> Map.of("quorum", histogram),
                 () -> "shareddb_epoch 3\n",
@@ -129,7 +131,7 @@ class ManagementServerTest {
         }
 
         PeerReport announcement() {
-            Member member = new Member(ID, "peer", "127.0.0.1", 3308, 7072, 8009);
+            Member member = new Member(ID, "peer", "127.0.0.1", 3308, 7072, 8009, NodeKind.FULL);
             NodeStatus status = NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0);
             return new PeerReport(
                     "shop",
@@ -204,7 +206,7 @@ class ManagementServerTest {
             server.close();
             server = new ManagementServer(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    ManagementAccess.trustingLocalClients(),
+                    trustingLocalClients(),
                     new Service(),
                     Map::of,
                     () -> "",
@@ -271,7 +273,7 @@ class ManagementServerTest {
 
         @Override
         public Member member() {
-            return new Member(A, "node1", "db1.example.org", 3307, 7071, 8008);
+            return new Member(A, "node1", "db1.example.org", 3307, 7071, 8008, NodeKind.FULL);
         }
 
         @Override
@@ -329,7 +331,8 @@ class ManagementServerTest {
         }
 
         private Member peer(String id, String name, int offset) {
-            return new Member(new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset);
+            return new Member(
+                    new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset, NodeKind.FULL);
         }
     }
 
@@ -413,7 +416,7 @@ class ManagementServerTest {
         assumeTrue(externalAddress.isPresent(), "this machine has only a loopback address");
         try (ManagementServer bound = new ManagementServer(
                 new InetSocketAddress(externalAddress.orElseThrow(), 0),
-                ManagementAccess.trustingLocalClients(),
+                trustingLocalClients(),
                 new Service(),
                 () -> Map.of(),
                 () -> "",
@@ -639,5 +642,13 @@ class ManagementServerTest {
             assertThat(method.statusCode()).as(path).isEqualTo(405);
             assertThat(method.headers().firstValue("Content-Type")).contains("application/problem+json");
         }
+    }
+
+    /** Returns a policy that grants full access to all local clients. */
+    private static ManagementAccess trustingLocalClients() {
+        Authenticator local = exchange ->
+                new Caller("local", Scope.ADMIN, exchange.getSourceAddress().getHostString(), null);
+        return new ManagementAccess(
+                local, address -> false, Optional.empty(), Optional.empty(), Optional.empty(), true);
     }
 }

@@ -1,10 +1,10 @@
 package io.shareddb.node.accounts;
 
 import io.shareddb.api.admin.audit.AuditWriter;
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
-import io.shareddb.cluster.peer.AccountClient.PasswordResult;
-import io.shareddb.cluster.peer.Failures;
+import io.shareddb.api.peer.ClusterService.PasswordRequest;
+import io.shareddb.api.peer.ClusterService.PasswordResult;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.Failures;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
 import io.shareddb.node.layout.PasswordInbox;

@@ -57,13 +57,13 @@ import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.EngineReplication;
+import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogState;
 import io.shareddb.log.LogTimings;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.history.CommitPoint;
-import io.shareddb.log.history.LeadershipListener;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.DurableFiles;
@@ -734,7 +734,7 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the family-specific parts of the admin features. A witness has none. */
     public AdminCapabilities capabilities() {
-        return replication.map(EngineReplication::capabilities).orElse(AdminCapabilities.NONE);
+        return replication.isPresent() ? replication.get() : AdminCapabilities.NONE;
     }
 
     /** Returns the node's status, including its disk. Does not block. */

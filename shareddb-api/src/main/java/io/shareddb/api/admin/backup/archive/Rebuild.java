@@ -33,10 +33,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -280,7 +278,7 @@ public final class Rebuild {
                 throw new DamagedObjectException(name, e);
             }
         });
-        if (sha256(file, backup).equals(backup.sha256())) {
+        if (Sha256.hex(observe(file, "checking " + backup.id())).equals(backup.sha256())) {
             return file;
         }
         if (resumed) { // A power cut may have damaged the earlier part.
@@ -288,14 +286,6 @@ public final class Rebuild {
             return download(backup);
         }
         throw new DamagedObjectException(name, new IOException("it does not match its manifest"));
-    }
-
-    private String sha256(Path file, Backup backup) throws IOException {
-        try (DigestInputStream in =
-                new DigestInputStream(observe(file, "checking " + backup.id()), Sha256.newDigest())) {
-            in.transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(in.getMessageDigest().digest());
-        }
     }
 
     private InputStream observe(Path file, String activity) throws IOException {

@@ -1,5 +1,6 @@
 package io.shareddb.engine.history.origin;
 
+import io.shareddb.log.io.Checksums;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -31,7 +32,6 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * Stores the origins of the transactions that this node accepted. Thread-safe. All methods except {@link #record}
@@ -290,9 +290,7 @@ public final class OriginJournal {
         }
 
         private static int checksum(byte[] body) {
-            CRC32C checksum = new CRC32C();
-            checksum.update(body);
-            return (int) checksum.getValue();
+            return Checksums.crc32c(ByteBuffer.wrap(body));
         }
     }
 }

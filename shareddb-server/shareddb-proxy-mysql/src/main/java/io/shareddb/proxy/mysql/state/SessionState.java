@@ -193,8 +193,8 @@ public final class SessionState {
     }
 
     /**
-     * Returns whether the backends hold no state that this session needs, apart from its {@link #insertIdUnknown insert
-     * id}. Stored procedures and functions may leave state that the proxy cannot detect.
+     * Returns whether the backends hold no state that this session needs, apart from its last insert
+     * id. Stored procedures and functions may leave state that the proxy cannot detect.
      */
     public boolean isMultiplexable() {
         return isClean() && !peerSetting && !prepared.hasLongDataAtEngine();
@@ -269,11 +269,6 @@ public final class SessionState {
 
     public DeferredReads deferred() {
         return deferred;
-    }
-
-    /** Returns whether only the connection to the leader knows the current {@code LAST_INSERT_ID()}. */
-    public boolean insertIdUnknown() {
-        return insertIdUnknown;
     }
 
     /** Records that the engine may have changed {@code LAST_INSERT_ID()}. The id in an OK packet need not be it. */

@@ -1,23 +1,20 @@
 package io.shareddb.proxy.postgresql.node;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.sql.Jdbc;
+import io.shareddb.engine.sql.Jdbc.RowMapper;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.ProxyHost;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the operator's queries on this node's engine, away from the event loops. Thread-safe. */
 public final class LocalEngine implements AutoCloseable {
     private static final int THREADS = 4;
-    private static final int MAX_QUEUED = 2_000;
+    static final int MAX_QUEUED = 2_000;
     private static final int API_RESERVE = 8;
     private static final int MAX_SENDERS = 24;
 
@@ -36,28 +33,11 @@ public final class LocalEngine implements AutoCloseable {
     private final ProxyHost host;
     private final Semaphore senders = new Semaphore(MAX_SENDERS);
     private final AtomicInteger clientSessions = new AtomicInteger();
-    private final ThreadPoolExecutor workers = newWorkers(THREADS, "proxy-engine");
+    private final ThreadPoolExecutor workers = WorkerPools.create(THREADS, MAX_QUEUED, "proxy-engine");
     private volatile @Nullable PostgresServer cached; // The host's check of the process is too slow for each read.
-
-    /** Converts the current row of a result. */
-    interface RowMapper<T> {
-        T map(ResultSet row) throws SQLException;
-    }
 
     LocalEngine(ProxyHost host) {
         this.host = host;
-    }
-
-    static ThreadPoolExecutor newWorkers(int threads, String name) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads,
-                threads,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED),
-                new DefaultThreadFactory(name, true));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
     }
 
     /** Runs a blocking task on {@code executor}. The result fails if the queue is full. */
@@ -120,18 +100,8 @@ public final class LocalEngine implements AutoCloseable {
      */
     <T> List<T> query(String sql, RowMapper<T> mapper, Object... parameters) {
         PostgresServer server = server().orElseThrow(() -> new EngineException("this node's engine is not running"));
-        try (Connection connection = server.operatorConnection();
-                PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < parameters.length; i++) {
-                statement.setObject(i + 1, parameters[i]);
-            }
-            List<T> values = new ArrayList<>();
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    values.add(mapper.map(rows));
-                }
-            }
-            return values;
+        try (Connection connection = server.operatorConnection()) {
+            return Jdbc.query(connection, mapper, sql, parameters);
         } catch (SQLException e) {
             throw new EngineException("cannot query the engine: " + e.getMessage(), e);
         }
