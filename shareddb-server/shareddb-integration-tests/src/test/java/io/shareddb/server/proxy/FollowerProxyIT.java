@@ -234,6 +234,22 @@ class FollowerProxyIT {
     }
 
     @Test
+    void renameOfAPermanentTableBesideATemporaryOneLeavesNoPin() throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TEMPORARY TABLE prices (a INT)");
+            statement.execute("CREATE TABLE prices_new (a INT)");
+            statement.execute("RENAME TABLE prices_new TO prices_live");
+            statement.execute("CREATE TABLE prices_new LIKE prices_live");
+            statement.execute("DROP TABLE prices, prices_new, prices_live");
+            followerEngine.simulateCatchUp(leaderEngine);
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+        } finally {
+            followerEngine.resetAppliedPosition();
+        }
+    }
+
+    @Test
     void temporaryTablesAndLocksPinTheSession() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {

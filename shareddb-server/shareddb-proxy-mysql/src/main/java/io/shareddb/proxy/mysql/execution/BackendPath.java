@@ -77,7 +77,7 @@ abstract class BackendPath {
             sendWithoutResponse(execution, request, backend);
             return;
         }
-        session.state().beginStatement(request.statement(), session.metrics());
+        session.state().beginStatement(request.statement(), request::executedText, session.metrics());
         ResponseListener response = newResponseListener(execution, request, backend);
         execution.markSent(response);
         if (role == ConnectionRole.READER && request.isContinuation()) { // A transaction may have begun on the leader.

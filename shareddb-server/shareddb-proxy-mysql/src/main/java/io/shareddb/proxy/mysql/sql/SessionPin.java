@@ -19,7 +19,7 @@ public record SessionPin(StateKind reason, String name) {
     public static final char DATABASE_SEPARATOR = 0;
 
     /**
-     * Records that a table was renamed. If the session has temporary tables, the renamed table may be one of them, and
+     * Records that a table was renamed. If the statement names one of the session's temporary tables,
      * the proxy can no longer tell which ones remain after a drop.
      */
     public static final SessionPin RENAMED_TABLE = new SessionPin(StateKind.TEMPORARY_TABLE, "*renamed");

@@ -7,6 +7,7 @@ import io.shareddb.proxy.stats.ProxyMetrics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -56,9 +57,6 @@ public final class Pins {
     }
 
     public void add(SessionPin pin, ProxyMetrics metrics) {
-        if (pin.equals(SessionPin.RENAMED_TABLE) && pins.stream().noneMatch(other -> other.reason() == pin.reason())) {
-            return; // The session has no temporary table to rename.
-        }
         if (isNamedVariable(pin) && !pins.contains(pin) && variables().size() == MAX_VARIABLES) {
             add(SessionPin.of(StateKind.USER_VARIABLE), metrics);
             return;
@@ -148,6 +146,16 @@ public final class Pins {
                 || pins.stream()
                         .anyMatch(pin -> pin.reason() == StateKind.TEMPORARY_TABLE
                                 && pin.name().equalsIgnoreCase(qualifiedName));
+    }
+
+    /** Returns whether {@code sql}, which is empty if it is unknown, may name a temporary table of the session. */
+    boolean mayNameTemporaryTable(String sql) {
+        return pins.stream()
+                .filter(pin -> pin.reason() == StateKind.TEMPORARY_TABLE)
+                .map(pin -> pin.name().substring(pin.name().indexOf(SessionPin.DATABASE_SEPARATOR) + 1))
+                .anyMatch(name -> sql.isEmpty()
+                        || !name.matches("\\w+")
+                        || Pattern.compile("(?i)\\b" + name + "\\b").matcher(sql).find());
     }
 
     public boolean isPinnedBy(StateKind reason) {

@@ -14,6 +14,7 @@ import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import java.util.function.Supplier;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -335,16 +336,19 @@ public final class SessionState {
     }
 
     /** Adds the pins of {@code statement} before it runs, because it may leave state even if it fails halfway. */
-    public void beginStatement(Statement statement, ProxyMetrics metrics) {
+    public void beginStatement(Statement statement, Supplier<String> sql, ProxyMetrics metrics) {
         pins.beginStatement();
         for (SessionPin pin : statement.addsPins()) {
             if (pin.reason() == StateKind.ROUTINE) {
                 hiddenState = true;
             } else if (pin.reason() == StateKind.INSERT_ID) {
                 invalidateInsertId();
-            } else {
+            } else if (!pin.equals(SessionPin.RENAMED_TABLE)) {
                 pins.add(pin, metrics);
             }
+        }
+        if (statement.addsPins().contains(SessionPin.RENAMED_TABLE) && pins.mayNameTemporaryTable(sql.get())) {
+            pins.add(SessionPin.RENAMED_TABLE, metrics);
         }
         if (!pins.isEmpty() && !pins.variables().isEmpty()) { // EXECUTE can assign without a name.
             userVariablesUnknown = true;
