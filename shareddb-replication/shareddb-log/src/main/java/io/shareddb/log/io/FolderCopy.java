@@ -9,10 +9,13 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.concurrent.locks.LockSupport;
 
 /** Copies a large directory and reports the progress. Not thread-safe. */
 public final class FolderCopy {
     private static final int CHUNK_BYTES = 1 << 20;
+    private static final int MAX_READS = 20;
+    private static final long RETRY_NANOS = 10_000_000;
 
     private final Path source;
     private final Filter filter;
@@ -27,6 +30,13 @@ public final class FolderCopy {
          * @throws IOException if the file is not allowed in the source directory
          */
         boolean accept(Path relative) throws IOException;
+    }
+
+    /** Checks the chunks of a file in order. A rejected chunk is read again, because a write may have torn it. */
+    @FunctionalInterface
+    public interface Verifier {
+        /** Returns whether the bytes at {@code offset} of a file are valid, without consuming them. */
+        boolean isIntact(Path relative, long offset, ByteBuffer chunk);
     }
 
     /** Receives progress updates during a copy. */
@@ -69,7 +79,7 @@ public final class FolderCopy {
     }
 
     /** Copies the directory to {@code target}, which must lack the selected files. The copy is not synced. */
-    public void copyTo(Path target, Progress progress) throws IOException {
+    public void copyTo(Path target, Verifier verifier, Progress progress) throws IOException {
         long totalBytes = totalBytes(source);
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
         Files.walkFileTree(source, new SimpleFileVisitor<>() {
@@ -103,7 +113,14 @@ public final class FolderCopy {
                         FileChannel out = FileChannel.open(
                                 target.resolve(relative), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                     while (in.read(chunk.clear()) >= 0) {
-                        chunk.flip();
+                        long offset = out.position();
+                        for (int reads = 1; !verifier.isIntact(relative, offset, chunk.flip()); reads++) {
+                            if (reads == MAX_READS) {
+                                throw new IOException(file + " has a wrong checksum after byte " + offset);
+                            }
+                            LockSupport.parkNanos(RETRY_NANOS);
+                            in.position(offset).read(chunk.clear());
+                        }
                         copiedBytes += chunk.remaining();
                         while (chunk.hasRemaining()) {
                             out.write(chunk);

@@ -193,6 +193,52 @@ class FileCopyIT {
         }
     }
 
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.NIGHTLY)
+    void damagedPageThatTheRecoveryDoesNotReadFailsTheCopy() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.t (id SERIAL) SELECT seq FROM shop.seq_1_to_5000");
+            run(leader, "FLUSH LOCAL TABLES shop.t FOR EXPORT");
+            try (var file =
+                    new RandomAccessFile(directory.resolve("a/data/shop/t.ibd").toFile(), "rw")) {
+                file.seek(5 * 16384 + 8192);
+                file.writeLong(-1);
+            }
+            assertThatThrownBy(() -> copyWhile(leader, () -> {})).hasMessageContaining("t.ibd has a wrong checksum");
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.NIGHTLY)
+    void copyWaitsForAChangeThatIsLoggedButNotAcknowledged() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            createSchema(leader);
+            for (String sql : List.of("DELETE FROM shop.t", "REVOKE SELECT ON shop.* FROM clerk", "DROP USER clerk")) {
+                String position = leader.queryValue("SELECT @@gtid_binlog_pos");
+                CompletableFuture<Boolean> quorum = new CompletableFuture<>();
+                FutureTask<Boolean> change = new FutureTask<>(() -> {
+                    run(leader, sql);
+                    return true;
+                });
+                fixture.logThread.execute(quorum::join);
+                try {
+                    new Thread(change).start();
+                    await(sql, () -> !leader.queryValue("SELECT @@gtid_binlog_pos")
+                            .equals(position));
+                    assertThatThrownBy(() -> copyWhile(leader, () -> {}), sql)
+                            .hasMessageContaining("Lock wait timeout");
+                } finally {
+                    quorum.complete(true);
+                }
+                assertThat(change.get()).isTrue();
+            }
+        }
+    }
+
     /** Runs {@code step} whenever the copier reports its progress. */
     private Path copyWhile(TestEngine donor, Executable step) throws Exception {
         Path snapshot = directory.resolve("copy");

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
@@ -11,6 +12,7 @@ import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,14 +33,14 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
     private static final int COMMIT_TIMEOUT_SECONDS = 2;
     private static final int POLL_MILLIS = 100;
 
-    /** Finds a client that has waited too long. The argument matches the names of the locks that the copy holds. */
+    /** Finds a client that has waited too long for a kind of lock that the copy holds. */
     private static final String WAITING_CLIENT_QUERY = "SELECT 1 FROM information_schema.processlist WHERE time >= 5"
-            + " AND user <> 'system user' AND state RLIKE '^Waiting for (%s) lock'";
+            + " AND user <> 'system user' AND state RLIKE '^Waiting for (backup|table metadata) lock'";
 
     /** A query that returns 1 unless the applier is idle or is already blocked on the next DDL statement. */
     private static final String APPLIER_BUSY_QUERY = """
             SELECT IFNULL(MAX(state NOT RLIKE '^(Waiting for work|Slave has read all)')
-              AND NOT MAX(state = 'Waiting for backup lock' AND info IS NOT NULL), 0)
+              AND NOT MAX(state RLIKE '^Waiting for (backup|table metadata) lock' AND info IS NOT NULL), 0)
             FROM information_schema.processlist WHERE command IN ('Slave_SQL', 'Slave_worker')""";
 
     /** Files that belong to this node only and are not copied. The binlog and the relay log are excluded as well. */
@@ -76,20 +78,22 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
                 holder.execute(NamedLock.PERSISTENT_COPY.markSql());
                 holder.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
             }
-            List<String> locked = MariaDbSnapshotSource.nonTransactionalNames(session);
-            if (!locked.isEmpty()) { // No backup stage stops a running write to an Aria table.
-                tables.execute("FLUSH TABLES " + String.join(", ", locked) + " WITH READ LOCK");
-            }
+            List<String> locked = new ArrayList<>(MariaDbSnapshotSource.nonTransactionalNames(session));
+            MariaDbSystemTables.NAMES.stream()
+                    .filter(name -> !name.equals("event")) // The scheduler records each run there.
+                    .filter(name -> !name.equals(GlobalVariables.TABLE_NAME)) // InnoDB
+                    .forEach(name -> locked.add("mysql." + name));
+            // No backup stage stops a running write to an Aria table. GRANT reaches the binlog before it commits.
+            tables.execute("FLUSH TABLES " + String.join(", ", locked) + " WITH READ LOCK");
             session.execute("BACKUP STAGE START");
             session.execute("BACKUP STAGE BLOCK_DDL");
             if (!locked.containsAll(MariaDbSnapshotSource.nonTransactionalNames(session))) {
                 throw new EngineException("a non-transactional table was created during the copy");
             }
             awaitDdlPosition(session, progress);
-            String waiting = WAITING_CLIENT_QUERY.formatted(locked.isEmpty() ? "backup" : "backup|table metadata");
             EnginePosition position = copyFiles(session, dataDirectory, Files.createDirectory(target), update -> {
                 progress.accept(update);
-                if (session.row(waiting).isPresent()) {
+                if (session.row(WAITING_CLIENT_QUERY).isPresent()) {
                     throw new EngineException("the file copy gave way to a statement that waited for it");
                 }
             });
@@ -101,6 +105,7 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
     private static EnginePosition copyFiles(
             AdminSession session, Path data, Path target, Consumer<SnapshotProgress> progress) throws IOException {
         FolderCopy.Filter filter = fileFilter(session);
+        PageChecksums pages = new PageChecksums();
         try (RedoLogCopy redo = new RedoLogCopy(data.resolve(RedoLogCopy.FILE), target.resolve(RedoLogCopy.FILE))) {
             long[] nextPollNanos = {System.nanoTime()};
             FolderCopy.Progress poll = (bytes, totalBytes) -> {
@@ -111,10 +116,10 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
                             new SnapshotProgress("copying files", Math.min(99, 100.0 * bytes / totalBytes), 0, bytes));
                 }
             };
-            new FolderCopy(data, file -> filter.accept(file) && !isCopiedLast(file)).copyTo(target, poll);
+            new FolderCopy(data, file -> filter.accept(file) && !isCopiedLast(file)).copyTo(target, pages, poll);
             session.execute("SET SESSION lock_wait_timeout=" + COMMIT_TIMEOUT_SECONDS);
             session.execute("BACKUP STAGE BLOCK_COMMIT");
-            new FolderCopy(data, MariaDbDataDirectoryCopier::isCopiedLast).copyTo(target, poll);
+            new FolderCopy(data, MariaDbDataDirectoryCopier::isCopiedLast).copyTo(target, pages, poll);
             long endLsn = flushRedoLog(session);
             // A follower's position is in the copy. A leader's position is only in its binlog.
             MariaDbPosition position = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"));
