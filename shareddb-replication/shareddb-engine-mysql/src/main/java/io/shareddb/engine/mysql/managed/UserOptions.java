@@ -15,7 +15,7 @@ public final class UserOptions {
             event-scheduler secure-file-priv require-secure-transport proxy-protocol-networks log-basename
             log-slave-updates log-replica-updates sync-binlog max-binlog-size enforce-gtid-consistency
             innodb-flush-log-at-trx-commit innodb-buffer-pool-size innodb-force-recovery innodb-read-only
-            innodb-data-home-dir innodb-log-group-home-dir""".split("\\s+"));
+            innodb-data-home-dir innodb-log-group-home-dir innodb-undo-directory aria-log-dir-path""".split("\\s+"));
 
     private static final Pattern RESERVED_GROUPS = Pattern.compile(
             "(defaults|ssl|gtid|rpl|wsrep|log-bin|relay-log|slave|replica|binlog(?!-cache-size|-stmt-cache-size)).*");

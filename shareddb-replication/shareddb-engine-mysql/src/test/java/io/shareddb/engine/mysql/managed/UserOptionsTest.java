@@ -19,6 +19,8 @@ class UserOptionsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "--innodb-undo-directory=/undo",
+                "--aria-log-dir-path=/aria",
                 "--skip-log-bin",
                 "--loose-binlog_format=STATEMENT",
                 "--datadir=/x",
