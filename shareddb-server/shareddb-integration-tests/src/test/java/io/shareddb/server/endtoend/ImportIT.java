@@ -133,7 +133,7 @@ class ImportIT {
                     "ALTER TABLE shop.journal ENGINE=InnoDB",
                     "DROP USER named@'app.example.org'",
                     "DROP PROCEDURE shop.unlogged",
-                    "DROP TABLE shop.tags",
+                    "INSERT INTO shop.tags VALUES (1, 1), (NULL, 2)",
                     "DROP DATABASE shareddb",
                     "SET GLOBAL div_precision_increment=DEFAULT");
             entry.execute("CREATE USER app ACCOUNT LOCK", "GRANT INSERT ON *.* TO app");
@@ -219,12 +219,14 @@ class ImportIT {
                     source,
                     "INSERT INTO shop.orders (item) VALUES ('last')",
                     "ALTER TABLE shop.journal ADD late INT",
+                    "DELETE FROM shop.tags WHERE n = 1",
                     "SET GLOBAL read_only=1, event_scheduler=OFF");
             awaitOutput(finishing, "The source still receives writes");
             privileged.commit();
             privileged.close();
             assertThat(awaitExit(finishing, 0))
                     .containsSubsequence("are equal", "Stop the application", "are equal", "The import is complete")
+                    .matches(output -> output.matches("(?s)(.*?are equal){3}.*") == program.startsWith("mariadbd"))
                     .doesNotContain("Warning");
 
             cluster.assertEnginesEqual();
@@ -240,6 +242,7 @@ class ImportIT {
                         "SELECT HEX(id) FROM shop.customers",
                         "SELECT index_name FROM information_schema.statistics WHERE table_name = 'orders' ORDER BY 1",
                         "SELECT * FROM shop.copy",
+                        "SELECT n FROM shop.tags",
                         "SELECT * FROM shop.nested ORDER BY 1",
                         "SELECT * FROM shop.lines_of",
                         "SELECT column_comment FROM information_schema.columns WHERE column_name = 'at'")) {

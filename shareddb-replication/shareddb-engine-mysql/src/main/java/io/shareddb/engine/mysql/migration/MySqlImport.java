@@ -263,6 +263,9 @@ public final class MySqlImport implements LiveImport {
                         }
                         awaitSilence(source, applier);
                     } while (comparedChanges != schemaChanges);
+                    if (!new Obstacles(source, target).ambiguousTables().isEmpty()) {
+                        compare(source, target, applier, true);
+                    }
                 }
                 AccountCopy accounts = accounts(source, target);
                 Schema programs = source.schema(table -> false);

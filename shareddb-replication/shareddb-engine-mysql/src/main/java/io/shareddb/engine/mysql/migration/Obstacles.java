@@ -118,18 +118,29 @@ final class Obstacles {
                         && !source.catalog().hasTable("shareddb", "audit_head"), // The source may be another cluster.
                 "the cluster reserves the name of the database shareddb",
                 "move its objects, and drop it");
-        boolean picksWrongRows = EngineBug.WRONG_ROW.affects(target.value("SELECT VERSION()"));
         for (TableName table : source.catalog().tables()) {
             addIf(
                     table.isVersioned() || (table.isBaseTable() && !table.isTransactional()),
                     table.database() + "." + table.name() + " must be an InnoDB table without system versioning",
                     "convert it");
-            addIf(
-                    picksWrongRows && source.catalog().hasAmbiguousRows(table.database(), table.name()),
-                    "the cluster's MariaDB can pick the wrong row of " + table.quoted() + " ("
-                            + EngineBug.WRONG_ROW.describe() + ")",
-                    "run a fixed release on all nodes, or add a primary key");
         }
+        for (String table : ambiguousTables()) {
+            warnings.accept("Note: the cluster's MariaDB can pick the wrong row of " + table + " ("
+                    + EngineBug.WRONG_ROW.describe() + "). The import compares all rows again after the writes end, and"
+                    + " fails if they differ. A fixed release on all nodes or a primary key avoids that.");
+        }
+    }
+
+    /** Returns the tables to which the cluster may apply the source's updates and deletions wrongly. */
+    List<String> ambiguousTables() throws IOException {
+        List<String> tables = new ArrayList<>();
+        boolean picksWrongRows = EngineBug.WRONG_ROW.affects(target.value("SELECT VERSION()"));
+        for (TableName table : source.catalog().tables()) {
+            if (picksWrongRows && source.catalog().hasAmbiguousRows(table.database(), table.name())) {
+                tables.add(table.quoted());
+            }
+        }
+        return tables;
     }
 
     private boolean zoneDiffers(String zone) throws IOException {
