@@ -75,7 +75,8 @@ public final class Restores {
         }
     }
 
-    public record RestoreResponse(String seq, String undoSeq, List<TableChange> tables, List<String> definitions) {}
+    public record RestoreResponse(
+            String seq, String undoSeq, List<TableChange> tables, List<String> definitions, List<String> warnings) {}
 
     Restores(
             BackupHost host,
@@ -178,7 +179,8 @@ public final class Restores {
                 truncate(result.tables().stream()
                         .map(TableChange::withoutExamples)
                         .toList()),
-                truncate(result.definitions()));
+                truncate(result.definitions()),
+                truncate(result.warnings()));
     }
 
     /** Returns the changes that {@link #restore} would make, and keeps them for {@link #findPreview}. */

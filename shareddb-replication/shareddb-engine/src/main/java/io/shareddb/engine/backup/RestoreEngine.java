@@ -131,7 +131,8 @@ public interface RestoreEngine {
      * @param undoSeq a transaction at which the restored tables still had their previous state
      * @param seq the transaction at which they have the requested state
      */
-    record RestoreResult(long undoSeq, long seq, List<TableChange> tables, List<String> definitions) {}
+    record RestoreResult(
+            long undoSeq, long seq, List<TableChange> tables, List<String> definitions, List<String> warnings) {}
 
     /**
      * Signals that the earlier state cannot be derived exactly from the log alone. Nothing was changed, and a restore

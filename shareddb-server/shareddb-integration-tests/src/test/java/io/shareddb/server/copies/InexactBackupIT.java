@@ -3,6 +3,7 @@ package io.shareddb.server.copies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.server.endtoend.BackupClient;
 import io.shareddb.testing.Tags;
@@ -37,6 +38,7 @@ class InexactBackupIT {
                 String format = form.equals("sql") ? form : "snapshot";
                 JsonNode backup = client.run("/v1/backups", "{'verify':true,'format':'" + format + "'}");
                 assertThat(backup.path("file").asText()).contains("." + form);
+                long seqOfBackup = cluster.leader().committedSeq();
                 JsonNode differences = backup.at("/source/differences");
                 if (form.equals("files")) {
                     assertThat(differences).isEmpty();
@@ -46,10 +48,25 @@ class InexactBackupIT {
 
                 database.execute(
                         "DROP VIEW shop.stale;\nCREATE TABLE shop.t (id INT PRIMARY KEY);\nDROP TABLE shop.odd");
-                database.execute("DROP TABLE IF EXISTS shop.old"); // MySQL cannot lock it for a restore.
                 long seq = cluster.leader().committedSeq();
                 database.execute("DROP TABLE shop.t");
+                if (form.equals("rows")) {
+                    database.execute("CREATE TRIGGER shop.g BEFORE INSERT ON shop.old FOR EACH ROW SET NEW.id = 1");
+                    client.rollBack(String.valueOf(seq), "shop");
+                    database.execute("INSERT INTO shop.old VALUES (1), (2)");
+                }
                 client.rollBack(String.valueOf(seq), "shop");
+                if (form.equals("files") && EngineUnderTest.isMySql()) {
+                    String request = BackupClient.rollbackRequest(String.valueOf(seqOfBackup), "shop.odd");
+                    assertThat(List.of(
+                                    client.preview("/v1/restore", request)
+                                            .path("checks")
+                                            .toString(),
+                                    client.run("/v1/restore", request)
+                                            .path("warnings")
+                                            .toString()))
+                            .allMatch(text -> text.contains("JSON column `shop`.`odd`.`j`"));
+                }
                 database.execute("DROP TABLE shop.t;\nDROP DATABASE shop");
             }
         }

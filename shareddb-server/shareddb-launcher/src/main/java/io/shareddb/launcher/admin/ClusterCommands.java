@@ -246,7 +246,10 @@ final class ClusterCommands {
             if (result.path("tables").isEmpty() && result.path("definitions").isEmpty()) {
                 return "The data already matches " + describeTarget() + ", so nothing was changed.";
             }
-            return "Restored the data to " + describeTarget() + ". The restore was committed as transaction "
+            StringBuilder warnings = new StringBuilder();
+            result.path("warnings")
+                    .forEach(text -> warnings.append(text.asText()).append(System.lineSeparator()));
+            return warnings + "Restored the data to " + describeTarget() + ". The restore was committed as transaction "
                     + result.path("seq").asText() + "." + System.lineSeparator()
                     + "To reverse it, run: shareddb cluster restore --at "
                     + result.path("undoSeq").asText()

@@ -4,8 +4,8 @@ paths:
       summary: Restore the database to an earlier transaction or time
       description: >-
         The restore is added to the transaction history. The operation's result is {"seq", "undoSeq", "tables",
-        "definitions"}, and a restore to undoSeq undoes it. A dry run returns 200 with the preview. A slow dry run
-        returns 202 with an operation whose result is the preview.
+        "definitions", "warnings"}, and a restore to undoSeq undoes it. A dry run returns 200 with the preview. A slow
+        dry run returns 202 with an operation whose result is the preview.
       operationId: restore
       x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]

@@ -128,7 +128,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
             barrier.await();
             RestorePreview changes = diff.preview();
             return new RestoreResult(
-                    undoSeq, cluster.history().committed().seq(), changes.tables(), changes.definitions());
+                    undoSeq, cluster.history().committed().seq(), changes.tables(), changes.definitions(), List.of());
         } catch (IOException | RuntimeException e) {
             if (outcome != Outcome.INCOMPLETE && !(outcome == Outcome.NOT_APPLIED && discard(journal))) {
                 cluster.fence().setUnfinished(true);

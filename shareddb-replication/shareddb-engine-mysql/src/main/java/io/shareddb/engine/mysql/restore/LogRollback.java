@@ -100,7 +100,7 @@ final class LogRollback implements RestoreEngine.Plan {
         if (patch.apply(transaction.session()) > 0) {
             throw new NotInvertibleException("the engine reported warnings for values from the transaction history");
         }
-        return transaction.commit(triggers.stream().map(RestoreStep::create).toList(), tables, List.of());
+        return transaction.commit(triggers.stream().map(RestoreStep::create).toList(), tables, List.of(), List.of());
     }
 
     private RestoreChecks checks(LogInverse inverse) {

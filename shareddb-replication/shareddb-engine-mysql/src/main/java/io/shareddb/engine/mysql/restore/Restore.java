@@ -73,7 +73,7 @@ final class Restore implements RestoreEngine.Plan {
                 transaction.lock(diff);
                 compareRows(diff, transaction.session(), sourceRows, patch);
                 patch.apply(transaction.session());
-                return transaction.commit(List.of(), diff.tables(), List.of());
+                return transaction.commit(List.of(), diff.tables(), List.of(), diff.conversions());
             }
         });
     }
@@ -92,7 +92,8 @@ final class Restore implements RestoreEngine.Plan {
             staging.stage(validate(diff));
             transaction.dropTriggers(diff.triggersToDrop());
             patch.apply(transaction.session());
-            return transaction.commit(diff.steps(staging, this::adapt), diff.tables(), diff.schemaChanges());
+            return transaction.commit(
+                    diff.steps(staging, this::adapt), diff.tables(), diff.schemaChanges(), diff.conversions());
         }
     }
 

@@ -4,6 +4,7 @@ import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
@@ -38,6 +39,7 @@ final class RestoreDiff {
     private final Set<String> created = new HashSet<>();
 
     private final List<TableChange> tables = new ArrayList<>();
+    private final List<String> conversions = new ArrayList<>();
 
     /**
      * Compares two schemas.
@@ -128,16 +130,20 @@ final class RestoreDiff {
     }
 
     /**
-     * Returns the affected tables and the sequences that their defaults use, because the engine opens those sequences
-     * for every insert.
+     * Returns the locks on the affected tables and on the sequences of their defaults, which each insert opens. A table
+     * outside InnoDB is replaced instead of patched, and MySQL refuses a write lock on it in a transaction.
      */
-    List<String> namesToLock() {
+    List<String> locks() {
         List<SchemaObject> affected = affectedTables();
         Stream<SchemaObject> sequences = live.objects(Kind.SEQUENCE).stream().filter(sequence -> affected.stream()
                 .anyMatch(table -> table.sql().contains(sequence.quoted())));
         return Stream.concat(affected.stream(), sequences)
-                .map(SchemaObject::quoted)
+                .map(object -> object.quoted() + (isWritten(object) ? " WRITE" : " READ"))
                 .toList();
+    }
+
+    private boolean isWritten(SchemaObject object) {
+        return object.kind() == Kind.SEQUENCE || live.tableCopy(object).table().isTransactional();
     }
 
     /** Returns whether a single transaction is sufficient, regardless of which rows differ. */
@@ -158,6 +164,7 @@ final class RestoreDiff {
         for (SchemaObject table : inScope(source, Kind.TABLE)) {
             TableCopy copy = source.tableCopy(table);
             Optional<PrimaryKey> key = PrimaryKey.of(table, copy);
+            int changedTables = tables.size();
             if (live.find(table).isEmpty()) {
                 tables.add(wholeTableChange(table, "create", countSourceRows(sourceRows, table), 0));
             } else if (!created.contains(table.id()) && key.isPresent()) {
@@ -173,6 +180,9 @@ final class RestoreDiff {
                         table, "reload", countSourceRows(sourceRows, table), countRows(liveRows, table)));
                 replace(table);
                 replaceTriggers(table);
+            }
+            if (tables.size() > changedTables) {
+                CopyChecks.checkValues(sourceRows, copy.table(), text -> conversions.add("The restore " + text + "."));
             }
         }
         for (SchemaObject table : affectedTables()) {
@@ -190,6 +200,11 @@ final class RestoreDiff {
     private static long countRows(BulkConnection engine, SchemaObject table) throws IOException {
         return Long.parseLong(
                 engine.rows("SELECT COUNT(*) FROM " + table.quoted()).get(0).get(0));
+    }
+
+    /** Describes the columns whose values the restore cannot write exactly. */
+    List<String> conversions() {
+        return List.copyOf(conversions);
     }
 
     List<TableChange> tables() {
@@ -221,7 +236,7 @@ final class RestoreDiff {
     /** Returns the live triggers that would fire for restored rows. */
     List<SchemaObject> triggersToDrop() {
         return affectedTables().stream()
-                .filter(table -> !dropped.contains(table.id()))
+                .filter(table -> !dropped.contains(table.id()) && isWritten(table))
                 .flatMap(table -> live.triggers(table).stream())
                 .filter(trigger -> dropped.contains(trigger.id()))
                 .toList();

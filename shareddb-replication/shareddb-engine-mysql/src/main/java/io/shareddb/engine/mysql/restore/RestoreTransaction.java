@@ -85,12 +85,12 @@ final class RestoreTransaction {
     /** Locks the tables of {@code diff}, which waits for open transactions, and checks that the schema is unchanged. */
     void lock(RestoreDiff diff) throws IOException {
 
-        List<String> tables = new ArrayList<>(diff.namesToLock());
+        List<String> tables = new ArrayList<>(diff.locks());
         if (journaled) {
-            tables.add(RestoreJournal.TABLE);
+            tables.add(RestoreJournal.TABLE + " WRITE");
         }
         if (!tables.isEmpty()) {
-            awaitLocks(("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8));
+            awaitLocks(("LOCK TABLES " + String.join(", ", tables)).getBytes(StandardCharsets.UTF_8));
         }
         if (!diff.live().isCurrent(target.engine().administration(), diff.affectedTables())) {
             throw new EngineException("the schema changed while the restore waited for its tables; try again");
@@ -132,7 +132,8 @@ final class RestoreTransaction {
      * Commits the changed rows and the journal entries for {@code steps} in one transaction, and then executes the
      * steps.
      */
-    RestoreResult commit(List<RestoreStep> steps, List<TableChange> tables, List<String> schemaChanges)
+    RestoreResult commit(
+            List<RestoreStep> steps, List<TableChange> tables, List<String> schemaChanges, List<String> warnings)
             throws IOException {
         if (journaled) {
             journal().replace(steps);
@@ -150,6 +151,6 @@ final class RestoreTransaction {
                         String.join("; ", failures) + "; to undo the restore, restore to transaction " + undoSeq);
             }
         }
-        return new RestoreResult(undoSeq, target.committedSeq(), tables, schemaChanges);
+        return new RestoreResult(undoSeq, target.committedSeq(), tables, schemaChanges, warnings);
     }
 }

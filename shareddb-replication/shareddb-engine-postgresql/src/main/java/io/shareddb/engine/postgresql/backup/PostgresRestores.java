@@ -61,7 +61,7 @@ public final class PostgresRestores implements RestoreEngine {
                 }
                 long seq = restore((ScratchServer) source, taskContext, beforeCommit);
                 awaitNextLeader(seq);
-                return new RestoreResult(seq - 1, seq, List.of(), CHANGES);
+                return new RestoreResult(seq - 1, seq, List.of(), CHANGES, List.of());
             }
         };
     }
