@@ -11,14 +11,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.locks.LockSupport;
 
-/** Copies a large directory and reports the progress. Not thread-safe. */
+/** Copies a large directory and reports the progress. Stateless. */
 public final class FolderCopy {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int MAX_READS = 20;
     private static final long RETRY_NANOS = 10_000_000;
-
-    private final Path source;
-    private final Filter filter;
 
     /** Selects the files to copy. */
     @FunctionalInterface
@@ -51,11 +48,7 @@ public final class FolderCopy {
         void onProgress(long copiedBytes, long totalBytes) throws IOException;
     }
 
-    /** Prepares a copy of the directory {@code source}, without reading it yet. */
-    public FolderCopy(Path source, Filter filter) {
-        this.source = source;
-        this.filter = filter;
-    }
+    private FolderCopy() {}
 
     /**
      * Returns the total size in bytes of the files in {@code directory}, or 0 if it does not exist. Files may be
@@ -79,7 +72,8 @@ public final class FolderCopy {
     }
 
     /** Copies the directory to {@code target}, which must lack the selected files. The copy is not synced. */
-    public void copyTo(Path target, Verifier verifier, Progress progress) throws IOException {
+    public static void copy(Path source, Path target, Filter filter, Verifier verifier, Progress progress)
+            throws IOException {
         long totalBytes = totalBytes(source);
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
         Files.walkFileTree(source, new SimpleFileVisitor<>() {

@@ -116,10 +116,10 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
                             new SnapshotProgress("copying files", Math.min(99, 100.0 * bytes / totalBytes), 0, bytes));
                 }
             };
-            new FolderCopy(data, file -> filter.accept(file) && !isCopiedLast(file)).copyTo(target, pages, poll);
+            FolderCopy.copy(data, target, file -> filter.accept(file) && !isCopiedLast(file), pages, poll);
             session.execute("SET SESSION lock_wait_timeout=" + COMMIT_TIMEOUT_SECONDS);
             session.execute("BACKUP STAGE BLOCK_COMMIT");
-            new FolderCopy(data, MariaDbDataDirectoryCopier::isCopiedLast).copyTo(target, pages, poll);
+            FolderCopy.copy(data, target, MariaDbDataDirectoryCopier::isCopiedLast, pages, poll);
             long endLsn = flushRedoLog(session);
             // A follower's position is in the copy. A leader's position is only in its binlog.
             MariaDbPosition position = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"));
@@ -155,15 +155,16 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
         while (System.nanoTime() - deadline < 0
                 && session.value(APPLIER_BUSY_QUERY).equals("1")
                 && session.value("SELECT @@GLOBAL.gtid_slave_pos").equals(position)) {
-            pause(progress);
+            progress.accept(new SnapshotProgress("waiting for the applier", 0, 0, 0));
+            session.execute("DO SLEEP(" + POLL_MILLIS / 1000.0 + ")");
         }
     }
 
     private static FolderCopy.Filter fileFilter(AdminSession session) {
         List<String> logPrefixes = List.of(
                 "ib_logfile",
-                fileName(session.value("SELECT @@GLOBAL.log_bin_basename")) + ".",
-                fileName(session.value("SELECT @@GLOBAL.relay_log_basename")) + ".");
+                Path.of(session.value("SELECT @@GLOBAL.log_bin_basename")).getFileName() + ".",
+                Path.of(session.value("SELECT @@GLOBAL.relay_log_basename")).getFileName() + ".");
         return file -> {
             String name = file.toString();
             if (name.endsWith(".isl")) {
@@ -171,19 +172,5 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
             }
             return !LOCAL_FILES.contains(name) && logPrefixes.stream().noneMatch(name::startsWith);
         };
-    }
-
-    private static String fileName(String path) {
-        return String.valueOf(Path.of(path).getFileName());
-    }
-
-    private static void pause(Consumer<SnapshotProgress> progress) {
-        progress.accept(new SnapshotProgress("waiting for the applier", 0, 0, 0));
-        try {
-            Thread.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while preparing to copy the engine's files", e);
-        }
     }
 }
