@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.concurrent.locks.LockSupport;
 
-/** Copies a large directory and reports the progress. Not thread-safe. */
+/** Copies a large directory and reports the progress. Stateless. */
 public final class FolderCopy {
     private static final int CHUNK_BYTES = 1 << 20;
-
-    private final Path source;
-    private final Filter filter;
+    private static final int MAX_READS = 20;
+    private static final long RETRY_NANOS = 10_000_000;
 
     /** Selects the files to copy. */
     @FunctionalInterface
@@ -27,6 +27,13 @@ public final class FolderCopy {
          * @throws IOException if the file is not allowed in the source directory
          */
         boolean accept(Path relative) throws IOException;
+    }
+
+    /** Checks the chunks of a file in order. A rejected chunk is read again, because a write may have torn it. */
+    @FunctionalInterface
+    public interface Verifier {
+        /** Returns whether the bytes at {@code offset} of a file are valid, without consuming them. */
+        boolean isIntact(Path relative, long offset, ByteBuffer chunk);
     }
 
     /** Receives progress updates during a copy. */
@@ -41,11 +48,7 @@ public final class FolderCopy {
         void onProgress(long copiedBytes, long totalBytes) throws IOException;
     }
 
-    /** Prepares a copy of the directory {@code source}, without reading it yet. */
-    public FolderCopy(Path source, Filter filter) {
-        this.source = source;
-        this.filter = filter;
-    }
+    private FolderCopy() {}
 
     /**
      * Returns the total size in bytes of the files in {@code directory}, or 0 if it does not exist. Files may be
@@ -69,7 +72,8 @@ public final class FolderCopy {
     }
 
     /** Copies the directory to {@code target}, which must lack the selected files. The copy is not synced. */
-    public void copyTo(Path target, Progress progress) throws IOException {
+    public static void copy(Path source, Path target, Filter filter, Verifier verifier, Progress progress)
+            throws IOException {
         long totalBytes = totalBytes(source);
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
         Files.walkFileTree(source, new SimpleFileVisitor<>() {
@@ -103,7 +107,14 @@ public final class FolderCopy {
                         FileChannel out = FileChannel.open(
                                 target.resolve(relative), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                     while (in.read(chunk.clear()) >= 0) {
-                        chunk.flip();
+                        long offset = out.position();
+                        for (int reads = 1; !verifier.isIntact(relative, offset, chunk.flip()); reads++) {
+                            if (reads == MAX_READS) {
+                                throw new IOException(file + " has a wrong checksum after byte " + offset);
+                            }
+                            LockSupport.parkNanos(RETRY_NANOS);
+                            in.position(offset).read(chunk.clear());
+                        }
                         copiedBytes += chunk.remaining();
                         while (chunk.hasRemaining()) {
                             out.write(chunk);
