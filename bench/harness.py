@@ -108,11 +108,14 @@ class Testbed(contextlib.ExitStack):
         while not (value := condition()):
             failed = [process.args for process in self._processes if (process.poll() or 0) > 0]
             if failed or time.monotonic() > deadline:
-                for log in sorted(self.directory.glob("*.log")):
-                    say("\n  ".join([log.name, *log.read_text(errors="replace").splitlines()[-8:]]))
+                self.show_logs(8)
                 raise RuntimeError(f"waiting for {what}: " + (f"{failed} failed" if failed else "timeout"))
             time.sleep(interval)
         return value
+
+    def show_logs(self, last_lines):
+        for log in sorted(self.directory.glob("*.log")):
+            say("\n  ".join([log.name, *log.read_text(errors="replace").splitlines()[-last_lines:]]))
 
     def _stop_processes(self):
         for process in self._processes:
@@ -147,6 +150,7 @@ class Node:
             "CLIENT_PORT": self.port, "ADMIN_PORT": self.admin_port, "CLUSTER_PORT": self.cluster_port}
         self._testbed, self._log_name, self._checkout = testbed, f"{cluster_name}-{name}", checkout
         self._process = None
+        self.log = testbed.directory / f"{self._log_name}.log"
         self.authorization = AUTHORIZATION
 
     def start(self):
@@ -283,7 +287,7 @@ class Engine:
         init_file.write_text(f"SET sql_log_bin = 0;\n"
                              f"CREATE USER IF NOT EXISTS root@'{HOST}';\n"
                              f"ALTER USER root@'{HOST}' IDENTIFIED BY '{PASSWORD}';\n"
-                             f"GRANT ALL ON *.* TO root@'{HOST}';\n")
+                             f"GRANT ALL ON *.* TO root@'{HOST}' WITH GRANT OPTION;\n")
         self._command = [
             *command, f"--port={self.port}", f"--bind-address={HOST}",
             f"--socket={data}.sock", "--skip-name-resolve", f"--server-id={self.port}", "--log-bin=binlog",

@@ -1,0 +1,95 @@
+#!/usr/bin/python3
+"""Installs real applications through a follower, uses them at the same time, and then checks the cluster.
+
+Needs Debian 12 and the applications: export PATH="$(.ci/install-tools applications):$PATH"
+"""
+import argparse
+import concurrent.futures
+import contextlib
+import pathlib
+import sys
+import time
+
+sys.path[0] = str(pathlib.Path(__file__).resolve().parent.parent)  # contains the harness and this package
+
+from applications import checks
+from applications.application import expect
+from applications.ejabberd import Ejabberd
+from applications.gitea import Gitea
+from applications.keycloak import Keycloak
+from applications.mediawiki import MediaWiki
+from applications.redmine import Redmine
+from harness import Cluster, Engine, Testbed, say, sql
+
+APPLICATIONS = {kind.__name__.lower(): kind for kind in (MediaWiki, Redmine, Gitea, Keycloak, Ejabberd)}
+
+
+@contextlib.contextmanager
+def step(what):
+    began = time.monotonic()
+    yield
+    say(f"{what}: {time.monotonic() - began:.0f} s")
+
+
+def exercise(testbed, port, names, rounds):
+    """Installs, uses and stops the applications, whose database server listens on `port`."""
+    applications = [APPLICATIONS[name](testbed, port) for name in names]
+    for application in applications:
+        with step(f"installed {application.name}"):
+            application.create_database()
+            application.install()
+            application.start()
+    with step(f"ran {rounds} rounds"), concurrent.futures.ThreadPoolExecutor(len(applications)) as threads:
+        for number in range(rounds):
+            for outcome in [threads.submit(application.use, number) for application in applications]:
+                outcome.result()
+    [[engine]] = sql(port, "SELECT VERSION()")
+    for application in applications:
+        expect(f"the errors in the log of {application.name}", application.logged_errors(), [])
+        print(f"{application.name} {application.version()} works on {engine}", flush=True)
+        application.stop()
+
+
+def run_on_cluster(testbed, options):
+    with step("started the cluster"):
+        cluster = Cluster(testbed, engine_binary=options.engine_binary, cache_classes=False)
+    watch = checks.HealthWatch(cluster)
+    exercise(testbed, cluster.follower().port, options.only, options.rounds)
+    with step("verified a backup"):
+        checks.verify_backup(testbed, cluster, options.only)
+    with step("compared the engines"):
+        checks.compare_engines(cluster, options.only)
+    watch.require_no_incident()
+
+
+def run_on_plain_engine(testbed, options):
+    tls = ("--tls-version=TLSv1.2,TLSv1.3", "--loose-auto-generate-certs=ON")  # Some drivers need it for MySQL's login.
+    engine = Engine(testbed, options.engine_binary or packaged_engine(testbed), options=tls)
+    exercise(testbed, engine.port, options.only, options.rounds)
+
+
+def packaged_engine(parent):
+    """Lets a temporary node unpack its MariaDB, and returns the program."""
+    with Testbed(parent=parent) as testbed:
+        return Cluster(testbed, size=1, cache_classes=False).engine_binary()
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--only", nargs="+", choices=APPLICATIONS, default=list(APPLICATIONS), metavar="NAME",
+                        help="any of %(choices)s; default: all")
+    parser.add_argument("--engine-binary", metavar="PATH", help="a mariadbd or a mysqld; default: the packaged MariaDB")
+    parser.add_argument("--plain", action="store_true", help="use one plain engine instead of a cluster")
+    parser.add_argument("--rounds", type=int, default=10, help="the uses of each application; default: %(default)s")
+    parser.add_argument("--directory", help="keep data and logs in this new directory, which every user can reach")
+    options = parser.parse_args()
+    with Testbed(options.directory) as testbed:
+        try:
+            (run_on_plain_engine if options.plain else run_on_cluster)(testbed, options)
+        except Exception:
+            testbed.show_logs(40)
+            raise
+
+
+if __name__ == "__main__":
+    main()
