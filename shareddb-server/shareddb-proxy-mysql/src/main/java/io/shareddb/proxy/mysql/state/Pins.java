@@ -155,7 +155,9 @@ public final class Pins {
                 .map(pin -> pin.name().substring(pin.name().indexOf(SessionPin.DATABASE_SEPARATOR) + 1))
                 .anyMatch(name -> sql.isEmpty()
                         || !name.matches("\\w+")
-                        || Pattern.compile("(?i)\\b" + name + "\\b").matcher(sql).find());
+                        || Pattern.compile("(?i)\\b" + name + "\\b")
+                                .matcher(sql)
+                                .find());
     }
 
     public boolean isPinnedBy(StateKind reason) {

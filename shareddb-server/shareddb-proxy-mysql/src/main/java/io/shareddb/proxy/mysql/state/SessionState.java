@@ -14,13 +14,13 @@ import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.stats.ProxyMetrics;
-import java.util.function.Supplier;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state that the proxy keeps for a session between commands. Event loop only. */
