@@ -100,7 +100,7 @@ public final class ScratchEngine implements AutoCloseable {
     /** Replaces this empty engine's data with a snapshot, and then replaces the snapshot's accounts with definers. */
     void loadSnapshot(BufferedInputStream snapshot, TaskContext taskContext) throws IOException, InterruptedException {
         Path staging = directory.resolveSibling(directory.getFileName() + "-snapshot");
-        engine.kill();
+        engine.close(); // Its guard would otherwise log in to the loader, which takes over the port.
         try {
             // Loading rows needs the options of a cluster's engine.
             ManagedEngineConfig loader = ManagedEngineConfig.of(
