@@ -155,6 +155,8 @@ public final class GlobalVariables {
             } catch (SQLException e) {
                 if (e.getErrorCode() == EngineErrors.WRONG_VARIABLE_VALUE && value.contains(",")) {
                     text = Quoting.string(knownItems(session, variable, value).orElseThrow(() -> e));
+                } else if (value.isEmpty()) {
+                    text = "NULL"; // SHOW VARIABLES reports NULL as an empty text.
                 } else if (e.getErrorCode() != EngineErrors.WRONG_VARIABLE_TYPE) {
                     throw e;
                 }

@@ -290,6 +290,17 @@ class DefinitionIT {
 
             assertThat(follower.query("SELECT * FROM d.t"))
                     .containsExactly(List.of("1", "0.333333333", "0.33", "0.3333"));
+
+            run(leader, "CREATE TABLE d.words (value VARCHAR(9))");
+            for (String table : List.of("'d/words'", "NULL")) {
+                run(leader, "SET GLOBAL innodb_ft_server_stopword_table = " + table);
+                administration.recordVariables();
+                run(leader, "ALTER TABLE d.t FORCE");
+                fixture.awaitApplied(follower);
+
+                assertThat(follower.query("SELECT QUOTE(@@innodb_ft_server_stopword_table)"))
+                        .containsExactly(List.of(table));
+            }
         }
     }
 
