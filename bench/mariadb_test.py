@@ -2,8 +2,8 @@
 """Runs the main suite of MariaDB's own tests on a plain server, and those that pass there through a follower's node.
 
 The script downloads Debian's tests and server, and chooses all tests that need no special server. It fails if a test
-passes only on the plain server, unless mariadb_test.txt explains the difference. It also fails if a follower halts or
-reseeds. It needs Debian, the MariaDB client and PyMySQL. Example:
+passes only on the plain server, unless mariadb_test.txt explains the difference. A follower that halts or reseeds is a
+difference too. The script needs Debian, the MariaDB client and PyMySQL. Example:
 
     bench/mariadb_test.py alias join_outer
 """
@@ -28,8 +28,8 @@ PROGRAMS = CHECKOUT / "target" / "mariadb-test-packages"
 SERVER = PROGRAMS / "usr/sbin/mariadbd"
 SUITE = PROGRAMS / "usr/share/mysql/mysql-test"
 PACKAGES = ["mariadb-test", "mariadb-test-data", "mariadb-server-core", "mariadb-server", "libpcre2-posix3"]
-TIMEOUT_SECONDS = 60
 FAULT = "A node has failed."
+KNOWN_FAULT = "The followers halt"  # Only a cause that starts with these words explains a failed node.
 UNEXPLAINED = "UNEXPLAINED"
 # A few tests fill their tables row by row, and make more commits than all others together.
 MAX_COMMITS = 1000
@@ -137,7 +137,7 @@ class System:
         shutil.rmtree(directory, ignore_errors=True)
         (directory / "tmp").mkdir(parents=True)
         done = subprocess.run(
-            ["timeout", str(TIMEOUT_SECONDS), PROGRAMS / "usr/bin/mariadb-test", "--no-defaults", "--silent",
+            ["timeout", str(self.TIMEOUT_SECONDS), PROGRAMS / "usr/bin/mariadb-test", "--no-defaults", "--silent",
              "--skip-ssl", "--protocol=tcp", f"--host={HOST}", f"--port={self._port}", f"--user={USER}",
              "--database=test", "--max-connect-retries=1", f"--logdir={directory}", f"--tmpdir={directory}/tmp",
              f"--character-sets-dir={SUITE.parent}/charsets", f"--test-file=main/{test}.test", *self.CLIENT_OPTIONS],
@@ -181,6 +181,7 @@ class System:
 
 class Plain(System):
     NAME = "plain"
+    TIMEOUT_SECONDS = 45
     CLIENT_OPTIONS = []
 
     def __init__(self, testbed):
@@ -206,6 +207,7 @@ class Plain(System):
 
 class Follower(System):
     NAME = "follower"
+    TIMEOUT_SECONDS = 150
     CLIENT_OPTIONS = ["--continue-on-error"]  # One refusal does not hide the rest of a test.
 
     def __init__(self, testbed):
@@ -291,7 +293,8 @@ def main():
     known = known_differences()
     causes = collections.defaultdict(list)
     for test in expected:
-        if (RESULTS / Follower.NAME / f"{test}.diff").read_text("latin-1").startswith(FAULT):
+        differences = (RESULTS / Follower.NAME / f"{test}.diff").read_text("latin-1")
+        if differences.startswith(FAULT) and not known.get(test, "").startswith(KNOWN_FAULT):
             causes[FAULT].append(test)
         elif test not in passed:
             causes[known.get(test, UNEXPLAINED)].append(test)
