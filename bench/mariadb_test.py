@@ -225,7 +225,7 @@ class Follower(System):
 
     def faults(self):
         """Waits for the followers. Returns the nodes' messages if one halts, reseeds or does not catch up."""
-        deadline, messages = time.monotonic() + 30, ""
+        deadline, messages = time.monotonic() + 300, ""  # Large updates of tables without a key apply slowly.
         while True:
             current = all(map(self._is_current, self._followers))
             messages += "".join(log.read() for log in self._logs)
