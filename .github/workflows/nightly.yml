@@ -14,8 +14,8 @@ jobs:
       fail-fast: false
       matrix:
         stage: [simulation, mariadb, mariadb-copies, postgresql, mongodb, mysql-features, mysql-nodes, mysql-faults,
-                mysql-copies, random, random-postgres, chaos, soak, drills, examples, compat, applications, containers,
-                compose]
+                mysql-copies, random, random-postgres, chaos, soak, drills, examples, compat, applications, conformance,
+                containers, compose]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
