@@ -120,7 +120,7 @@ class MemoryBoundsIT {
                 "RESET MASTER",
                 "SET sql_log_bin = 0",
                 "SET session_track_system_variables = ''",
-                "CREATE OR REPLACE TABLE m (a INT) ENGINE=MEMORY"
+                "CREATE OR REPLACE TABLE m (a INT) ENGINE=HEAP"
             })
     void refusedStatementIsDetectedAfterMegabytesOfText(String refused) throws SQLException {
         try (Connection connection = cluster.follower().connect(database, "&allowMultiQueries=true");
