@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogAloneTest {
+    private static final long LAST_NUMBER = 1_000_000;
+
     @TempDir
     Path directory;
 
@@ -45,16 +47,26 @@ class LogAloneTest {
                 logs.put(node, node.open(id, addresses, directory.resolve(id.value())));
             }
             append(logs.values(), 5);
-            append(logs.values(), 7);
-            for (LogAlone node : nodes) {
-                assertThat(node.values().poll(20, TimeUnit.SECONDS)).isEqualTo(5);
-                assertThat(node.values().poll(20, TimeUnit.SECONDS)).isEqualTo(12);
-            }
+            append(logs.values(), LAST_NUMBER);
+            List<Long> first = awaitValues(nodes.get(0));
+            assertThat(first).startsWith(5L).endsWith(5L * (first.size() - 1) + LAST_NUMBER);
+            assertThat(awaitValues(nodes.get(1))).isEqualTo(first);
+            assertThat(awaitValues(nodes.get(2))).isEqualTo(first);
         } finally {
             logs.values().forEach(ReplicatedLog::close);
         }
     }
 
+    /** Returns the values of the counter, up to the first one that includes {@link #LAST_NUMBER}. */
+    private static List<Long> awaitValues(LogAlone node) throws InterruptedException {
+        List<Long> values = new ArrayList<>();
+        do {
+            values.add(node.values().take());
+        } while (values.get(values.size() - 1) < LAST_NUMBER);
+        return values;
+    }
+
+    /** Appends at least once, because a change of leader can leave the outcome of an attempt unknown. */
     private static void append(Collection<ReplicatedLog> logs, long number) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!tryAppend(logs, number)) { // An election is in progress.
@@ -63,10 +75,7 @@ class LogAloneTest {
         }
     }
 
-    /**
-     * Appends on the leader. Returns false, with nothing appended, if there is no leader or it has just lost its
-     * leadership.
-     */
+    /** Appends on the leader. Returns false if there is no leader, or if it loses its leadership. */
     private static boolean tryAppend(Collection<ReplicatedLog> logs, long number) throws Exception {
         for (ReplicatedLog log : logs) {
             LogState state = log.state();
@@ -77,7 +86,7 @@ class LogAloneTest {
                             .get(20, TimeUnit.SECONDS);
                     return true;
                 } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof AppendException refused) || refused.reason() != Reason.NOT_LEADER) {
+                    if (!(e.getCause() instanceof AppendException refused) || refused.reason() == Reason.CLOSED) {
                         throw e;
                     }
                 }
