@@ -97,8 +97,8 @@ class GeneratedStatementsIT {
         assertThat(runAndCompare(statements, "default engines")).isEmpty();
         try (Connection client = cluster.follower().connect("gen", "&allowMultiQueries=true&characterEncoding=SJIS");
                 Statement statement = client.createStatement()) {
-            statement.execute(
-                    "DO '" + "x".repeat(2 << 20) + "'; CREATE TABLE e (表 INT) ENGINE=MEMORY; SELECT 表 FROM e");
+            statement.execute("DO '" + "x".repeat(2 << 20)
+                    + "'; CREATE TABLE e (表 INT) ENGINE=MEMORY ROW_FORMAT=FIXED; SELECT 表 FROM e");
         }
         assertFollowersAreEqual();
         String engines = "SELECT engine FROM information_schema.tables WHERE table_schema = 'gen' ORDER BY table_name";

@@ -99,8 +99,8 @@ public final class MemoryTables {
     }
 
     private static String innoDbValue(StatementTokens tokens, int index) {
-        if (tokens.is(index, "FIXED")) {
-            return "DYNAMIC";
+        if (tokens.is(index, "ROW_FORMAT")) {
+            return "ENGINE   "; // A repeated ENGINE=InnoDB replaces the option, and keeps the length of the text.
         }
         return tokens.get(index).kind() == SqlTokens.Kind.WORD ? "InnoDB" : "`InnoDB`";
     }
@@ -118,8 +118,10 @@ public final class MemoryTables {
                     && MEMORY_ENGINE_NAMES.contains(tokens.get(value).upper())
                     && (value > index + 1
                             || !BEFORE_COLUMN.contains(tokens.get(index - 1).upper()));
-            if (isMemoryEngine || (tokens.is(index, "ROW_FORMAT") && tokens.is(value, "FIXED"))) {
+            if (isMemoryEngine) {
                 found.add(value);
+            } else if (tokens.is(index, "ROW_FORMAT") && tokens.is(value, "FIXED")) {
+                found.addAll(Set.of(index, value));
             }
             boolean skipParentheses = tokens.isSymbol(index, '(')
                     && !tokens.is(index + 1, "PARTITION")

@@ -35,8 +35,9 @@ class MemoryTablesTest {
             })
     void rowFormatAndKeysSuitInnoDb(String sql) {
         assertThat(rewritten(sql))
+                .hasSameSizeAs(sql)
                 .isEqualTo(sql.replace("MEMORY", "InnoDB")
-                        .replace("FIXED", "DYNAMIC")
+                        .replaceAll("ROW_FORMAT(.)FIXED", "ENGINE   $1InnoDB")
                         .replace("USING HASH", " ".repeat(10)));
     }
 

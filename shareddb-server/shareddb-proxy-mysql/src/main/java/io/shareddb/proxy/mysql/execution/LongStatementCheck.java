@@ -39,8 +39,8 @@ public record LongStatementCheck(
         Function<CharSequence, Optional<ErrPacket>> listenerCheck) {
 
     private static final StatementPolicy.Refusal MEMORY_REFUSAL = new StatementPolicy.Refusal(
-            "ENGINE=HEAP, or ENGINE=MEMORY with ROW_FORMAT=FIXED, in a text of more than 1 MB",
-            "a node would lose the rows at a restart; use ENGINE=InnoDB, or send that statement separately");
+            "ENGINE=HEAP in a text of more than 1 MB",
+            "a node would lose the rows at a restart; use ENGINE=MEMORY, or send that statement separately");
 
     /**
      * The result of the check.
