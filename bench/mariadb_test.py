@@ -33,6 +33,8 @@ KNOWN_FAULT = "The followers halt"  # Only a cause that starts with these words 
 UNEXPLAINED = "UNEXPLAINED"
 # A few tests fill their tables row by row, and make more commits than all others together.
 MAX_COMMITS = 1000
+# These tests take minutes on a cluster: one updates a large table without a key, and one defines 1,200 views.
+OTHER_LONG_TESTS = ["ctype_euckr", "precedence"]
 
 # The recorded results depend on these settings, so both systems get them.
 OPTIONS = ["--character-set-server=latin1", "--default-storage-engine=MyISAM", "--default-time-zone=SYSTEM",
@@ -285,8 +287,8 @@ def main():
     expected = run_tests(Plain, chosen)
     print(f"{len(expected)} of {len(chosen)} tests pass on a plain server: {run(SERVER, '--version').split()[2]}")
     if not arguments.tests:
-        long = sorted(file.stem for file in (RESULTS / Plain.NAME).glob("*.long"))
-        print(f"{len(long)} of them make over {MAX_COMMITS} commits, and continue only if named: {' '.join(long)}")
+        long = sorted(file.stem for file in (RESULTS / Plain.NAME).glob("*.long")) + OTHER_LONG_TESTS
+        print(f"{len(long)} of them take long on a cluster, and continue only if named: {' '.join(long)}")
         expected = [test for test in expected if test not in long]
     passed = run_tests(Follower, expected)
 
