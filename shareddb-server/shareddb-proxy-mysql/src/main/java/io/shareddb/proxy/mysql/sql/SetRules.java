@@ -13,15 +13,15 @@ import java.util.Set;
 /** Decides which {@code SET} statements can be replayed on another connection with the same effect. */
 final class SetRules {
     /** Variables that act as commands rather than settings, or that belong to one engine session. */
-    private static final Set<String> NOT_REPLAYABLE =
-            Set.of("INSERT_ID", "PSEUDO_THREAD_ID", "TIMESTAMP", "RAND_SEED1", "RAND_SEED2", "PROFILING");
+    private static final Set<String> NOT_REPLAYABLE = Set.of(
+            "INSERT_ID", "PSEUDO_THREAD_ID", "TIMESTAMP", "RAND_SEED1", "RAND_SEED2", "PROFILING", "OPTIMIZER_TRACE");
 
     /** Variables whose assignments change only part of the value, so that only the engine knows the complete value. */
     private static final Set<String> PARTIALLY_ASSIGNED =
-            Set.of("OPTIMIZER_SWITCH", "OPTIMIZER_TRACE", "OPTIMIZER_TRACE_FEATURES", "DEBUG", "DEBUG_DBUG");
+            Set.of("OPTIMIZER_SWITCH", "OPTIMIZER_TRACE_FEATURES", "DEBUG", "DEBUG_DBUG");
 
     /** The variables in {@link #NOT_REPLAYABLE} that can be switched off again. */
-    private static final Set<String> RESETTABLE = Set.of("TIMESTAMP", "PROFILING");
+    private static final Set<String> RESETTABLE = Set.of("TIMESTAMP", "PROFILING", "OPTIMIZER_TRACE");
 
     /** Variables that apply to the next transaction only if they are written with {@code @@} and no scope. */
     private static final Set<String> NEXT_TRANSACTION_VARIABLES =
@@ -142,8 +142,12 @@ final class SetRules {
                 pins.add(SessionPin.ofVariable(name));
             } else if (variable.equals("LAST_INSERT_ID") || variable.equals("IDENTITY")) {
                 pins.add(SessionPin.of(StateKind.INSERT_ID));
+            } else if ((globalScope && name.isName()) || SystemVariableNames.isGlobal(variable)) {
+                effects.add(Effect.SETS_GLOBALS);
             } else if (NOT_REPLAYABLE.contains(variable)) {
-                boolean resets = tokens.size() == 3 && RESETTABLE.contains(variable) && isReset(value.get(0));
+                boolean resets = tokens.size() == (isSessionScope(tokens.get(0)) ? 4 : 3)
+                        && RESETTABLE.contains(variable)
+                        && isReset(value.get(0));
                 if (resets) {
                     return Statement.of(Kind.OTHER, Target.LEADER)
                             .removingPins(new SessionPin(StateKind.SETTING, variable));
@@ -153,8 +157,6 @@ final class SetRules {
                     && !name.hasScope()
                     && NEXT_TRANSACTION_VARIABLES.contains(variable)) {
                 pins.add(SessionPin.of(StateKind.NEXT_TRANSACTION));
-            } else if ((globalScope && name.isName()) || SystemVariableNames.isGlobal(variable)) {
-                effects.add(Effect.SETS_GLOBALS);
             } else {
                 names.add(variable.toLowerCase(Locale.ROOT));
                 computed |= !isConstant(value)
@@ -211,7 +213,7 @@ final class SetRules {
      * 0}.
      */
     private static boolean isReset(Token value) {
-        return value.isWord("DEFAULT") || value.isWord("OFF") || value.text().equals("0");
+        return value.isWord("DEFAULT") || value.isWord("OFF") || value.text().matches("(?i)0|enabled=off");
     }
 
     /**

@@ -231,6 +231,8 @@ class StatementClassifierTest {
                     PREPARE s FROM 'SELECT 1'                    | SQL_STATEMENT s
                     PREPARE s FROM @x                            | SQL_STATEMENT s, UNKNOWN_STATEMENT
                     PREPARE s FROM "SELECT 1 INTO @a"            | SQL_STATEMENT s, USER_VARIABLE a
+                    SET optimizer_trace = 'enabled=on'           | SETTING OPTIMIZER_TRACE
+                    SET GLOBAL optimizer_trace = 'enabled=on'    |
                     SET timestamp = 5                            | SETTING TIMESTAMP
                     PREPARE s FROM 'SELECT GET_LOCK("a", 1)'     | SQL_STATEMENT s, NAMED_LOCK a, UNKNOWN_STATEMENT
                     EXECUTE IMMEDIATE 'CREATE TEMPORARY TABLE t (a INT)' | TEMPORARY_TABLE t
@@ -279,6 +281,7 @@ class StatementClassifierTest {
                     DROP TABLE d.t;                      | TEMPORARY_TABLE d/t
                     DROP TABLE t, u                      | TEMPORARY_TABLE t, TEMPORARY_TABLE u
                     COMMIT                               | NEXT_TRANSACTION
+                    SET SESSION optimizer_trace = 'enabled=off' | SETTING OPTIMIZER_TRACE
                     SET timestamp = DEFAULT              | SETTING TIMESTAMP
                     XA COMMIT 'a'                        | UNKNOWN_STATEMENT XA
                     """)
