@@ -7,12 +7,17 @@ from applications.application import STEP_TIMEOUT_SECONDS, expect
 from harness import HOST, PASSWORD, USER, run, say
 
 
+def run_operation(testbed, node, path, body):
+    progress = "/v1/operations/" + node.api(path, body)["operation"]["id"]
+    testbed.wait_for(path, lambda: node.api(progress)["state"] != "running", STEP_TIMEOUT_SECONDS, 1)
+    operation = node.api(progress)
+    expect(f"the state of {operation}", operation["state"], "done")
+    return operation
+
+
 def verify_backup(testbed, cluster, databases):
     leader = cluster.leader()
-    progress = "/v1/operations/" + leader.api("/v1/backups", {"verify": True})["operation"]["id"]
-    testbed.wait_for("the backup", lambda: leader.api(progress)["state"] != "running", STEP_TIMEOUT_SECONDS, 1)
-    operation = leader.api(progress)
-    expect(f"the state of {operation}", operation["state"], "done")
+    operation = run_operation(testbed, leader, "/v1/backups", {"verify": True})
     backup = leader.api("/v1/backups/" + operation["result"]["id"])
     expect("the verification", backup["verification"]["state"], "ok")
     expect("the objects that the backup changes", backup["source"]["differences"], [])
@@ -53,11 +58,11 @@ class HealthWatch:
         self._cluster, self._epoch = cluster, cluster.leader().api("/v1/cluster")["epoch"]
         self._earlier_warnings = self._warnings()
 
-    def require_no_incident(self):
-        """Fails for any warning, which covers halts and reseeds, and for a change of leader."""
+    def require_no_incident(self, switchovers):
+        """Fails for any warning, which covers halts and reseeds, and for an unplanned change of leader."""
         expect("the nodes' warnings", sorted(self._warnings() - self._earlier_warnings), [])
         view = self._cluster.leader().api("/v1/cluster")
-        expect("the epoch", view["epoch"], self._epoch)
+        expect("the epoch", int(view["epoch"]), int(self._epoch) + switchovers)
         expect(view["health"]["sentence"], view["health"]["level"], "ok")
         say(view["health"]["sentence"])
 

@@ -1,11 +1,12 @@
 #!/usr/bin/python3
-"""Installs real applications through a follower, uses them at the same time, and then checks the cluster.
+"""Installs real applications through a follower, uses them across switchovers, and then checks the cluster.
 
 Needs Debian 12 and the applications: export PATH="$(.ci/install-tools applications):$PATH"
 """
 import argparse
 import concurrent.futures
 import contextlib
+import itertools
 import pathlib
 import sys
 import time
@@ -31,18 +32,22 @@ def step(what):
     say(f"{what}: {time.monotonic() - began:.0f} s")
 
 
-def exercise(testbed, port, names, rounds):
-    """Installs, uses and stops the applications, whose database server listens on `port`."""
+def exercise(testbed, port, names, rounds, maintenance=lambda: None):
+    """Installs, uses and stops the applications, whose database server listens on `port`.
+
+    `maintenance` starts after the first round, and each application works until it has ended.
+    """
     applications = [APPLICATIONS[name](testbed, port) for name in names]
     for application in applications:
         with step(f"installed {application.name}"):
             application.create_database()
             application.install()
             application.start()
-    with step(f"ran {rounds} rounds"), concurrent.futures.ThreadPoolExecutor(len(applications)) as threads:
-        for number in range(rounds):
-            for outcome in [threads.submit(application.use, number) for application in applications]:
-                outcome.result()
+    with step("used the applications"), concurrent.futures.ThreadPoolExecutor(len(applications) + 1) as threads:
+        list(threads.map(lambda application: application.use(0), applications))
+        running = threads.submit(maintenance)
+        list(threads.map(lambda application: keep_using(application, rounds, running), applications))
+        running.result()
     [[engine]] = sql(port, "SELECT VERSION()")
     for application in applications:
         expect(f"the errors in the log of {application.name}", application.logged_errors(), [])
@@ -50,16 +55,32 @@ def exercise(testbed, port, names, rounds):
         application.stop()
 
 
+def keep_using(application, rounds, maintenance):
+    for number in itertools.count(1):
+        is_last = number + 1 >= rounds and maintenance.done()
+        application.use(number)
+        if is_last:
+            return
+
+
+def switch_over_to_each_node(testbed, cluster):
+    for node in [*cluster.followers(), cluster.leader()]:
+        with step(f"switched over to {node.name}"):
+            checks.run_operation(testbed, node, "/v1/cluster/switchover", {"to": node.name})
+            cluster.wait_until_ready()
+
+
 def run_on_cluster(testbed, options):
     with step("started the cluster"):
         cluster = Cluster(testbed, engine_binary=options.engine_binary, cache_classes=False)
     watch = checks.HealthWatch(cluster)
-    exercise(testbed, cluster.follower().port, options.only, options.rounds)
+    exercise(testbed, cluster.follower().port, options.only, options.rounds,
+             lambda: switch_over_to_each_node(testbed, cluster))
     with step("verified a backup"):
         checks.verify_backup(testbed, cluster, options.only)
     with step("compared the engines"):
         checks.compare_engines(cluster, options.only)
-    watch.require_no_incident()
+    watch.require_no_incident(switchovers=len(cluster.nodes))
 
 
 def run_on_plain_engine(testbed, options):

@@ -30,6 +30,10 @@ SET div_precision_increment = 50 + {n}
 SET div_precision_increment = 2, default_week_format = 1 + 2
 SET sql_mode = CONCAT(@@sql_mode, ',PIPES_AS_CONCAT')
 SET sql_mode = ''
+-- The logins of MariaDB Connector/J, MySQL Connector/J and Rails. PDO and mysql2 send no statement.
+SET sql_mode = CONCAT(@@sql_mode, ',STRICT_TRANS_TABLES'), session_track_system_variables = CONCAT(@@global.session_track_system_variables, ',auto_increment_increment'), NAMES utf8mb4
+SELECT @@session.auto_increment_increment, @@character_set_client, @@sql_mode >> SET character_set_results = NULL >> SET autocommit = 1
+SET NAMES utf8mb4, @@SESSION.sql_mode = CONCAT(CONCAT(@@sql_mode, ',STRICT_ALL_TABLES'), ',NO_AUTO_VALUE_ON_ZERO'), @@SESSION.sql_auto_is_null = 0, @@SESSION.wait_timeout = 2147483
 SET NAMES latin1
 SET NAMES utf8mb4 COLLATE utf8mb4_bin
 SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED

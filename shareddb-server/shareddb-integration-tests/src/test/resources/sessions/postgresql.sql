@@ -20,6 +20,9 @@ BEGIN >> SET lock_timeout = '{n}s' >> INSERT INTO t VALUES ({n}, current_setting
 SET NAMES 'utf8' >> SELECT add({n}) >> SHOW client_encoding
 BEGIN >> SET application_name = 'a{n}' >> ROLLBACK >> \parameter application_name
 SET application_name = 'b{n}' >> SHOW application_name
+-- The logins of pgjdbc and Rails. PDO and psycopg send no statement.
+SET extra_float_digits = 3 >> SET application_name = 'PostgreSQL JDBC Driver' >> SHOW TRANSACTION ISOLATION LEVEL
+SET client_min_messages TO 'warning' >> SET standard_conforming_strings = on >> SET intervalstyle = iso_8601 >> SET SESSION timezone TO 'UTC' >> SELECT interval '1 day'
 RESET ALL >> SHOW lock_timeout
 DISCARD ALL >> SHOW lock_timeout
 SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL REPEATABLE READ >> SHOW transaction_isolation

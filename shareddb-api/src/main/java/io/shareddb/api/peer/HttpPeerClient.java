@@ -66,6 +66,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration ROW_COPY_TIMEOUT = Duration.ofMinutes(10); // A donor is silent during its checks.
     private static final Duration FILE_COPY_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(35);
 
     /** A watched peer is unreachable after this time without a line. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofMillis(3_500);
@@ -183,7 +184,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
 
     @Override
     public CompletionStage<TransferResult> transfer(PeerAddress leader, TransferRequest request) {
-        return send(leader, "POST", "/v1/transfer", Json.toBytes(request), OPERATION_TIMEOUT, TransferResult.class);
+        return send(leader, "POST", "/v1/transfer", Json.toBytes(request), TRANSFER_TIMEOUT, TransferResult.class);
     }
 
     @Override

@@ -30,7 +30,7 @@ public interface OperationService {
      * A request to the leader for a switchover.
      *
      * @param to the name or id of the new leader, or null for the best candidate
-     * @param force whether to abort running transactions if clients write continuously; if false, the leader keeps its
+     * @param force whether to abort running transactions that do not finish in time; if false, the leader keeps its
      *     role in that case
      */
     record TransferRequest(@Nullable String to, boolean force) {}

@@ -1,5 +1,8 @@
 package io.shareddb.cluster.role;
 
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.EngineException;
 import java.time.Duration;
@@ -21,7 +24,7 @@ final class GracefulShutdown {
     private final LeadershipTransfer transfer;
     private final LeaderState leader;
     private final DurabilityPolicy durability;
-    private volatile long handoverDeadlineNanos;
+    private @Nullable CompletableFuture<Void> dismissal; // Null until this node has given up its leadership.
 
     GracefulShutdown(
             RoleContext context, LeadershipTransfer transfer, LeaderState leader, DurabilityPolicy durability) {
@@ -31,11 +34,6 @@ final class GracefulShutdown {
         this.durability = durability;
     }
 
-    /** Lets a leader that stops now wait this long for a successor. Call it before the stop. Thread-safe. */
-    void setPatience(Duration patience) {
-        handoverDeadlineNanos = context.nanoTime() + patience.toNanos();
-    }
-
     /**
      * Advances the shutdown.
      *
@@ -43,32 +41,45 @@ final class GracefulShutdown {
      * @return whether the shutdown is complete
      */
     boolean advance(RoleInputs.Snapshot inputs, boolean logStarted) {
-        boolean isLeader = inputs.isLeader() && logStarted && inputs.fatalError() == null;
-        if (isLeader && !transfer.isFinished()) {
-            boolean serves = leader.isWritable() && leader.demotionReason(inputs) == null;
-            transfer.leave(Duration.ofNanos(serves ? handoverDeadlineNanos - context.nanoTime() : 0));
-            transfer.advance(leader.isWritable());
-            return false;
+        boolean hasLog = logStarted && inputs.fatalError() == null;
+        if (dismissal == null) {
+            if (hasLog && inputs.isLeader() && !transfer.isFinished()) {
+                transfer.leave(leader.isWritable() && leader.demotionReason(inputs) == null);
+                transfer.advance(leader.isWritable());
+                return false;
+            }
+            stopWriting(inputs);
+            dismissal = context.dependencies().clients().dismiss(context.settings().switchoverWait()).toCompletableFuture();
+            var unused = dismissal.thenRun(context.wake());
         }
+        if (hasLog && !dismissal.isDone() && !leadsTheLog()) {
+            return false; // The proxy forwards the last statements of its clients to the leader.
+        }
+        context.supervisor().stop(context.settings().stopTimeout());
+        durability.trySyncPending();
+        return true;
+    }
+
+    private boolean leadsTheLog() {
+        return context.dependencies().log().state().leader().equals(Optional.of(context.dependencies().selfId()));
+    }
+
+    private void stopWriting(RoleInputs.Snapshot inputs) {
         boolean closedCleanly =
                 !leader.isWritable() || (transfer.isFinished() ? transfer.closedCleanly() : tryCloseForWrites());
         transfer.onLeadershipLost(inputs, "the node has stopped");
         leader.shutDown();
         context.dependencies().snapshotInstaller().cancel();
-        if (closedCleanly) {
-            context.supervisor().stop(context.settings().stopTimeout());
-        } else {
+        if (!closedCleanly) {
             context.supervisor().kill();
         }
-        durability.trySyncPending();
-        return true;
     }
 
     /** Waits for a role to stop, kills its engine if that takes too long, and ends its threads. Thread-safe. */
     static void await(RoleContext context, CompletionStage<Void> stopped, Duration patience) {
         RoleSettings settings = context.settings();
         RoleDependencies dependencies = context.dependencies();
-        Duration timeout = patience.plus(settings.drainTimeout())
+        Duration timeout = patience.plus(settings.drainTimeout()).plus(settings.switchoverWait().multipliedBy(3))
                 .plus(settings.transferTimeout())
                 .plus(settings.transferTimeout())
                 .plus(settings.stopTimeout())

@@ -1,5 +1,8 @@
 package io.shareddb.cluster.role;
 
+import java.util.Comparator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.BackOff;
@@ -32,9 +35,10 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * NONE → WAITING     clients continue until a successor confirms that it has applied every commit
- *      → QUIESCING   new client work is held while running work finishes; at most 150 ms
+ *      → QUIESCING   new client work is held while running work finishes; each attempt allows more time
  *          ⇅
- *        PAUSED      some work did not finish; clients continue for 500 ms before the next attempt
+ *        PAUSED      some work did not finish; clients continue, because it may depend on a held statement
+ *      → BLOCKED     all attempts of a drain or a stop have failed; WAITING resumes when the long work has ended
  *      → CLOSED      writes are closed; the successor confirms the last commits and is elected, or WAITING resumes
  *      → GONE        the successor leads, or the transfer failed and this node must leave anyway
  * </pre>
@@ -42,10 +46,11 @@ import org.slf4j.LoggerFactory;
 final class LeadershipTransfer {
     private static final Logger log = LoggerFactory.getLogger(LeadershipTransfer.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
-    private static final Duration QUIESCE_TIMEOUT = Duration.ofMillis(150);
-    private static final Duration TRANSACTION_GRACE_PERIOD = Duration.ofMillis(75);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    private static final int MAX_ATTEMPTS = 5;
+    private static final int MAX_NAMED_SESSIONS = 5;
+
+    /** For each attempt, the divisor of {@link RoleSettings#switchoverWait}. */
+    private static final List<Integer> WAIT_DIVISORS = List.of(16, 4, 1);
 
     /** The longest wait of a switchover for its successor. It ends before a peer's request times out. */
     private static final Duration SWITCHOVER_PATIENCE = Duration.ofSeconds(10);
@@ -69,21 +74,15 @@ final class LeadershipTransfer {
 
     private static final Duration CANDIDATE_POLL_INTERVAL = Duration.ofMillis(200);
 
-    /**
-     * The number of attempts that wait for open transactions. Later attempts roll the transactions back, and clients
-     * can retry them.
-     */
-    private static final int ATTEMPTS_AWAITING_TRANSACTIONS = 3;
-
     /** The behavior of a switchover that cannot complete smoothly. */
-    enum Mode {
-        /** Keeps leadership if client activity never pauses. */
+    private enum Mode {
+        /** Keeps leadership if client work does not finish in time. */
         IF_QUIET,
-        /** Aborts client work after the last attempt. Keeps leadership only if no other node takes it. */
-        FORCE,
-        /** Acts like {@link #FORCE}, and waits for a successor for as long as the node is drained. */
+        /** Waits for a successor and for client work for as long as the node is drained. */
         DRAIN,
-        /** Gives up leadership in any case. */
+        /** Aborts client work after one attempt. Keeps leadership only if no other node takes it. */
+        FORCE,
+        /** Waits for a limited time, and then gives up leadership in any case. */
         LEAVE
     }
 
@@ -92,6 +91,7 @@ final class LeadershipTransfer {
         WAITING,
         QUIESCING,
         PAUSED,
+        BLOCKED,
         CLOSED,
         GONE
     }
@@ -114,15 +114,17 @@ final class LeadershipTransfer {
 
     private Phase phase = Phase.NONE;
     private Mode mode = Mode.IF_QUIET;
+    private boolean forced; // A forced request can also join a stop.
     private Optional<NodeId> target = Optional.empty();
     private long waitUntilNanos;
+    private volatile long stopDeadlineNanos;
 
     private String awaited = "";
     private boolean closedCleanly = true;
     private int quiesceAttempt;
     private long phaseSinceNanos;
-    private Clients.@Nullable Activity clientActivity;
-    private boolean activityPollInFlight;
+    private @Nullable List<Clients.Work> clientWork; // The latest answer in this phase.
+    private @Nullable CompletionStage<?> workPoll;
     private final ArrayDeque<NodeId> successors = new ArrayDeque<>();
     private CompletableFuture<NodeId> result = new CompletableFuture<>();
 
@@ -160,7 +162,7 @@ final class LeadershipTransfer {
         return phase != Phase.NONE;
     }
 
-    /** Returns what a delayed switchover waits for, or an empty string. */
+    /** Returns the condition for which a delayed switchover waits, or an empty string. */
     String awaited() {
         return awaited;
     }
@@ -350,14 +352,15 @@ final class LeadershipTransfer {
      * @param completion completed with the new leader, which may differ from {@code target} if an election interferes,
      *     or failed with an {@link OperationException}
      */
-    void startSwitchover(Optional<NodeId> target, Mode requestedMode, CompletableFuture<NodeId> completion) {
-        Optional<String> refusal = findRefusal(target);
+    private void startSwitchover(Optional<NodeId> target, Mode requestedMode, CompletableFuture<NodeId> completion) {
+        Optional<String> refusal = findRefusal(target, requestedMode);
         if (refusal.isPresent()) {
             completion.completeExceptionally(new OperationException(refusal.get()));
             return;
         }
         if (isActive()) {
             mode = requestedMode.compareTo(mode) > 0 ? requestedMode : mode;
+            forced |= requestedMode == Mode.FORCE;
         } else {
             begin(target, requestedMode, SWITCHOVER_PATIENCE);
         }
@@ -370,11 +373,11 @@ final class LeadershipTransfer {
         });
     }
 
-    private Optional<String> findRefusal(Optional<NodeId> wanted) {
+    private Optional<String> findRefusal(Optional<NodeId> wanted, Mode requestedMode) {
         List<NodeId> candidates = candidates();
         if (isActive()) {
-            return Optional.of("another switchover waits for its successor: " + awaited)
-                    .filter(text -> !awaited.isEmpty());
+            return Optional.of("another switchover waits until " + awaited)
+                    .filter(text -> !awaited.isEmpty() && (requestedMode != Mode.FORCE || phase == Phase.WAITING));
         }
         if (wanted.isEmpty()) {
             return candidates.isEmpty() ? Optional.of("no other node can lead now") : Optional.empty();
@@ -387,12 +390,18 @@ final class LeadershipTransfer {
                 .map(node -> node + " cannot lead: its disk is not writable");
     }
 
+    /** Lets a leader that stops now wait this long for a switchover. Call it before the stop. Thread-safe. */
+    void setStopPatience(Duration patience) {
+        stopDeadlineNanos = executor.nanoTime() + patience.toNanos();
+    }
+
     /**
      * Starts or continues the switchover of a node that stops.
      *
-     * @param patience the remaining time for which this node may wait for a successor; may be negative
+     * @param serves whether this node still serves clients, without which it does not wait
      */
-    void leave(Duration patience) {
+    void leave(boolean serves) {
+        Duration patience = Duration.ofNanos(serves ? stopDeadlineNanos - executor.nanoTime() : 0);
         if (isActive()) {
             mode = Mode.LEAVE;
             target = Optional.empty();
@@ -412,7 +421,7 @@ final class LeadershipTransfer {
     }
 
     void cancelDrain() {
-        if (mode == Mode.DRAIN && phase == Phase.WAITING) {
+        if (mode == Mode.DRAIN && isActive() && !isClosedForWrites()) {
             check.cancel();
             result.completeExceptionally(new OperationException("the node was resumed"));
             enter(Phase.NONE);
@@ -422,6 +431,7 @@ final class LeadershipTransfer {
     private void begin(Optional<NodeId> wanted, Mode requestedMode, Duration patience) {
         target = wanted;
         mode = requestedMode;
+        forced = requestedMode == Mode.FORCE;
         result = new CompletableFuture<>();
         waitUntilNanos = executor.nanoTime() + patience.toNanos();
         enter(Phase.WAITING);
@@ -455,14 +465,18 @@ final class LeadershipTransfer {
             fail("no successor can accept writes at once (" + obstacles + ")");
             return;
         }
-        if (!obstacles.equals(awaited)) {
-            log.info("{} keeps leading until a successor is ready: {}", dependencies.selfId(), obstacles);
-        }
         if (phase == Phase.CLOSED) {
             reopen();
         }
-        awaited = obstacles;
-        enter(Phase.WAITING);
+        await(Phase.WAITING, "a successor is ready: " + obstacles);
+    }
+
+    private void await(Phase next, String condition) {
+        if (!condition.equals(awaited)) {
+            log.info("{} keeps leading until {}", dependencies.selfId(), condition);
+        }
+        awaited = condition;
+        enter(next);
         executor.schedule(CANDIDATE_POLL_INTERVAL, wake);
     }
 
@@ -477,6 +491,8 @@ final class LeadershipTransfer {
 
     private void enter(Phase next) {
         phase = next;
+        clientWork = null;
+        workPoll = null;
         phaseSinceNanos = executor.nanoTime();
         if (next == Phase.NONE || isClosedForWrites()) {
             awaited = "";
@@ -486,8 +502,8 @@ final class LeadershipTransfer {
 
     private void quiesce() {
         quiesceAttempt++;
-        clientActivity = null;
         enter(Phase.QUIESCING);
+        executor.schedule(holdTime(), wake);
         wake.run();
     }
 
@@ -506,47 +522,81 @@ final class LeadershipTransfer {
         } else if (phase == Phase.PAUSED && isInPhaseFor(RETRY_DELAY)) {
             quiesce();
         } else if (phase == Phase.QUIESCING) {
-            Clients.Activity activity = clientActivity;
-            clientActivity = null;
-            if (!writable || (activity != null && isQuiet(activity))) {
+            if (!writable || isQuiet()) {
                 closeWrites(writable);
-            } else if (!isInPhaseFor(QUIESCE_TIMEOUT)) {
-                pollClientActivity();
-            } else if (quiesceAttempt < MAX_ATTEMPTS) {
-                enter(Phase.PAUSED);
-                executor.schedule(RETRY_DELAY, wake);
-            } else if (mode != Mode.IF_QUIET) {
-                closeWrites(true);
+            } else if (isInPhaseFor(holdTime())) {
+                onHoldExpired();
             } else {
-                fail("client activity did not pause (" + (activity == null ? "unknown" : activity)
-                        + "): this node remains the leader");
+                pollClientWork(POLL_INTERVAL);
+            }
+        } else if (phase == Phase.BLOCKED) {
+            Duration wait = settings.switchoverWait();
+            if (mayAbortWork() || (isInPhaseFor(wait) && isAllWork(work -> work.age().compareTo(wait) < 0))) {
+                await(Phase.WAITING, awaited);
+            } else {
+                pollClientWork(CANDIDATE_POLL_INTERVAL);
             }
         }
     }
 
-    private boolean isQuiet(Clients.Activity activity) {
-        boolean ignoreOpenTransactions =
-                quiesceAttempt > ATTEMPTS_AWAITING_TRANSACTIONS && isInPhaseFor(TRANSACTION_GRACE_PERIOD);
-        return activity.executing() == 0 && (activity.inTransaction() == 0 || ignoreOpenTransactions);
+    private boolean mayAbortWork() {
+        return forced || (mode == Mode.LEAVE && !canWait());
     }
 
-    private void pollClientActivity() {
-        if (activityPollInFlight) {
+    private Duration holdTime() {
+        return settings.switchoverWait().dividedBy(mayAbortWork() ? 1 : WAIT_DIVISORS.get(quiesceAttempt - 1));
+    }
+
+    private boolean isQuiet() {
+        return clientWork != null && clientWork.isEmpty();
+    }
+
+    private boolean isAllWork(Predicate<Clients.Work> condition) {
+        return clientWork != null && clientWork.stream().allMatch(condition);
+    }
+
+    private void onHoldExpired() {
+        if (quiesceAttempt < WAIT_DIVISORS.size() && !mayAbortWork()) {
+            enter(Phase.PAUSED);
+            executor.schedule(RETRY_DELAY, wake);
+        } else if (mayAbortWork() || isAllWork(Clients.Work::expendable)) {
+            log.info("{} ends the work of clients: {}", dependencies.selfId(), describeWork());
+            closeWrites(true);
+        } else if (mode == Mode.IF_QUIET) {
+            fail("clients did not finish their work within SWITCHOVER_WAIT: " + describeWork()
+                    + ". End those sessions, or use --force to roll their work back");
+        } else {
+            log.warn("{} cannot switch over yet: {}", dependencies.selfId(), describeWork());
+            await(Phase.BLOCKED, "clients have finished their transactions (this node's log names the sessions)");
+        }
+    }
+
+    private String describeWork() {
+        if (clientWork == null) {
+            return "the proxy did not answer";
+        }
+        int omitted = clientWork.size() - MAX_NAMED_SESSIONS;
+        return clientWork.stream()
+                .sorted(Comparator.comparing(Clients.Work::age).reversed())
+                .limit(MAX_NAMED_SESSIONS)
+                .map(work -> work.description() + " for " + work.age().toSeconds() + " s")
+                .collect(Collectors.joining("; ", "", omitted > 0 ? "; and " + omitted + " more" : ""));
+    }
+
+    /** Ignores the answer if the phase has changed, because clients may have begun new work since. */
+    private void pollClientWork(Duration interval) {
+        if (workPoll != null) {
             return;
         }
-        activityPollInFlight = true;
-        dependencies
-                .clients()
-                .activity()
-                .whenComplete((activity, failure) -> executor.execute(() -> {
-                    activityPollInFlight = false;
-                    clientActivity = activity;
-                    if (activity != null && isQuiet(activity)) {
-                        wake.run();
-                    } else {
-                        executor.schedule(POLL_INTERVAL, wake);
-                    }
-                }));
+        CompletionStage<List<Clients.Work>> poll = dependencies.clients().unfinishedWork();
+        workPoll = poll;
+        poll.whenComplete((work, failure) -> executor.execute(() -> {
+            if (poll.equals(workPoll)) {
+                workPoll = null;
+                clientWork = work;
+                executor.schedule(phase == Phase.QUIESCING && isQuiet() ? Duration.ZERO : interval, wake);
+            }
+        }));
     }
 
     private void closeWrites(boolean writable) {

@@ -56,7 +56,6 @@ public final class NodeRole extends Role {
     private final Reseeding reseeding;
     private final FollowerState follower;
     private final LeaderState leader;
-    private final GracefulShutdown shutdown;
     private final RoleStateMachine stateMachine;
     private final RoleViewBuilder viewBuilder;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
@@ -99,7 +98,7 @@ public final class NodeRole extends Role {
         this.follower = new FollowerState(
                 context, savedState, unconfirmed, commitHorizon, adoption, transfer, reseeding, durability);
         this.leader = new LeaderState(context, transfer, follower, reseeding, durability);
-        this.shutdown = new GracefulShutdown(context, transfer, leader, durability);
+        GracefulShutdown shutdown = new GracefulShutdown(context, transfer, leader, durability);
         this.stateMachine = new RoleStateMachine(context, transfer, follower, leader, reseeding, durability, shutdown);
         this.viewBuilder = new RoleViewBuilder(context, transfer, follower, leader, reseeding, durability);
     }
@@ -210,7 +209,7 @@ public final class NodeRole extends Role {
 
     /** Acts like {@link #stop()}, but a leader first serves for up to {@code patience} until a successor is ready. */
     public CompletionStage<Void> stop(Duration patience) {
-        shutdown.setPatience(patience);
+        transfer.setStopPatience(patience);
         inputs.requestStop();
         return stateMachine.whenStopped();
     }

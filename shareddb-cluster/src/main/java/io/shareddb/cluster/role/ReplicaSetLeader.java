@@ -88,11 +88,14 @@ final class ReplicaSetLeader {
 
     /** Takes the next step of a node that leads the log. */
     void advance(RoleInputs.Snapshot inputs) {
+        if (!inputs.draining()) {
+            transfer.cancelDrain();
+        }
         if (transfer.isActive()) {
             transfer.advance(isOpen());
         } else if (isOpen()) {
             if (inputs.draining() && transfer.canTransfer()) {
-                transfer.startSwitchover(Optional.empty(), LeadershipTransfer.Mode.FORCE, new CompletableFuture<>());
+                transfer.drain();
             }
         } else if (tenure == null && !transfer.isTransferring()) {
             if (!monitor.isConsistent()) {

@@ -139,7 +139,7 @@ public final class ReplicaSetRole extends Role {
 
     private void advanceStop(RoleInputs.Snapshot current) {
         if (leads(current) && !transfer.isFinished()) {
-            transfer.leave(Duration.ZERO);
+            transfer.leave(leader.isOpen());
             transfer.advance(leader.isOpen());
             return;
         }
@@ -165,7 +165,7 @@ public final class ReplicaSetRole extends Role {
     }
 
     private NodeState state(RoleInputs.Snapshot current) {
-        if (current.stopping()) {
+        if (current.stopping() && transfer.awaited().isEmpty()) {
             return lifecycle == Lifecycle.STOPPED ? NodeState.STOPPED : NodeState.DRAINING;
         }
         boolean engineFails = supervisor.failureCount() >= context.settings().failureThreshold()
@@ -195,7 +195,7 @@ public final class ReplicaSetRole extends Role {
                                 supervisor.failureReason().isEmpty()
                                         ? "waiting for the engine"
                                         : supervisor.failureReason());
-            case LEADING, FOLLOWING, STALLED -> leader.problem();
+            case LEADING, FOLLOWING, STALLED -> transfer.awaited().isEmpty() ? leader.problem() : "switches over when " + transfer.awaited();
             case STOPPED -> "";
         };
     }
@@ -292,12 +292,22 @@ public final class ReplicaSetRole extends Role {
 
     @Override
     public CompletionStage<Void> stop() {
+        return stop(Duration.ZERO);
+    }
+
+    private CompletionStage<Void> stop(Duration patience) {
+        transfer.setStopPatience(patience);
         inputs.requestStop();
         return stopped.copy();
     }
 
     @Override
     public void close() {
-        GracefulShutdown.await(context, stop(), Duration.ZERO);
+        close(Duration.ZERO);
+    }
+
+    @Override
+    public void close(Duration patience) {
+        GracefulShutdown.await(context, stop(patience), patience);
     }
 }

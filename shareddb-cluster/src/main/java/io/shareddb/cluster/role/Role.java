@@ -54,7 +54,7 @@ public abstract class Role implements AutoCloseable {
      * only on this node's engine. The switchover fails if no successor catches up within ten seconds.
      *
      * @param to the new leader, or empty for the best candidate
-     * @param force whether to abort client work if client activity never pauses
+     * @param force whether to abort client work that does not finish in time
      * @return a stage that completes with the new leader, which may not accept writes yet, or fails with
      *     {@link OperationException}
      */

@@ -26,6 +26,7 @@ import java.time.Duration;
  *     administrator; the node keeps retrying
  * @param replayLimit the number of transactions that an empty engine may replay instead of loading a snapshot
  * @param readConflictWait the time for which reads may block the applier, unless this node has been elected
+ * @param switchoverWait the longest time for which a switchover holds new client work while running work finishes
  */
 public record RoleSettings(
         Duration pollInterval,
@@ -41,14 +42,15 @@ public record RoleSettings(
         Duration maxBackOff,
         int failureThreshold,
         long replayLimit,
-        Duration readConflictWait) {
+        Duration readConflictWait,
+        Duration switchoverWait) {
     /** Returns settings that suit nodes on one machine or in one data centre. */
     public static RoleSettings defaults() {
-        return defaults(Duration.ZERO, Duration.ofSeconds(2));
+        return defaults(Duration.ZERO, Duration.ofSeconds(2), Duration.ofSeconds(3));
     }
 
     /** Returns the defaults for a log with the given heartbeat interval, which may prolong a leadership transfer. */
-    public static RoleSettings defaults(Duration heartbeat, Duration readConflictWait) {
+    public static RoleSettings defaults(Duration heartbeat, Duration readConflictWait, Duration switchoverWait) {
         return new RoleSettings(
                 Duration.ofMillis(200),
                 Duration.ofSeconds(30),
@@ -63,6 +65,6 @@ public record RoleSettings(
                 Duration.ofSeconds(10),
                 3,
                 10_000,
-                readConflictWait);
+                readConflictWait, switchoverWait);
     }
 }

@@ -56,6 +56,7 @@ final class RoleViewBuilder {
         boolean shutDown = context.physicalReplica().isPresent()
                 && (transfer.isClosedForWrites()
                         || !context.dependencies().engine().isAlive());
+        boolean leaves = stopped || (inputs.stopping() && !inputs.isLeader());
         NodeState state = stopped ? NodeState.STOPPED : state(inputs, isLeader && serving);
         String reason = reason(inputs, state, promotion);
         long epoch = promotion != null && isLeader
@@ -67,7 +68,7 @@ final class RoleViewBuilder {
                 epoch,
                 inputs.leader(),
                 writable,
-                serving && !shutDown && !follower.isUnresponsive() && inputs.fatalError() == null && !stopped,
+                serving && !shutDown && !follower.isUnresponsive() && inputs.fatalError() == null && !leaves,
                 switching);
     }
 
@@ -128,7 +129,7 @@ final class RoleViewBuilder {
             case STALLED -> follower.stallMessage();
             case LEADING -> {
                 if (!transfer.awaited().isEmpty()) {
-                    yield (inputs.stopping() ? "stops" : "switches over") + " when a successor is ready: "
+                    yield (inputs.stopping() ? "stops" : "switches over") + " when "
                             + transfer.awaited();
                 }
                 yield inputs.draining() ? "drained, but no other node can lead" : "";

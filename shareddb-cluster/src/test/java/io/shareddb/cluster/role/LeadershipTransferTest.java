@@ -1,10 +1,12 @@
 package io.shareddb.cluster.role;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.role.Clients.Activity;
+import io.shareddb.engine.role.Clients.Work;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.Members;
@@ -17,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LeadershipTransferTest {
+    private static final List<Work> OPEN_TRANSACTION =
+            List.of(new Work("session 7 has had an open transaction", Duration.ofSeconds(40), false));
+
     private final RoleFixture node = new RoleFixture();
 
     private void lead() {
@@ -41,7 +46,7 @@ class LeadershipTransferTest {
     @Test
     void drainsClientsAndFencesEngineBeforeTransfer() {
         lead();
-        node.activity = new Activity(2, 1);
+        node.activity = OPEN_TRANSACTION;
         List<Boolean> writableWhileBusy = new ArrayList<>();
         node.onActivityQuery = () -> writableWhileBusy.add(view().writable() && view().switching());
         var leader = transferLeadership(false);
@@ -49,7 +54,7 @@ class LeadershipTransferTest {
         assertThat(writableWhileBusy).isNotEmpty().doesNotContain(false);
         assertThat(node.engine.calls).isEmpty();
 
-        node.activity = new Activity(0, 0);
+        node.activity = List.of();
         node.awaitFollowing();
 
         assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
@@ -62,7 +67,7 @@ class LeadershipTransferTest {
     @Test
     void continuousClientActivityPreventsTransfer() {
         lead();
-        node.activity = new Activity(1, 0);
+        node.activity = OPEN_TRANSACTION;
         var leader = transferLeadership(false);
         assertThat(node.executor.advanceUntil(leader::isDone, Duration.ofSeconds(10)))
                 .isTrue();
@@ -71,7 +76,7 @@ class LeadershipTransferTest {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(OperationException.class)
-                .withMessageContaining("client activity did not pause");
+                .withMessageContaining("session 7 has had an open transaction for 40 s");
         assertThat(node.isLeading()).isTrue();
         assertThat(view().switching()).isFalse();
         assertThat(node.engine.calls).as("the engine was not touched").isEmpty();
@@ -81,21 +86,55 @@ class LeadershipTransferTest {
     @Test
     void forcedTransferInterruptsClientActivity() {
         lead();
-        node.activity = new Activity(1, 0);
+        node.activity = OPEN_TRANSACTION;
         var leader = transferLeadership(true);
         node.awaitFollowing();
         assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
     }
 
     @Test
-    void transferProceedsAfterWaitingForOpenTransactions() {
+    void transferEndsALockAfterWaitingForIt() {
         lead();
-        node.activity = new Activity(0, 3);
+        node.activity = List.of(new Work("session 7 has been idle with a lock", Duration.ZERO, true));
         var leader = transferLeadership(false);
-        node.executor.advance(Duration.ofMillis(1_500));
+        node.executor.advance(Duration.ofSeconds(4));
         assertThat(leader).isNotDone();
         node.awaitFollowing();
         assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void drainWaitsForALongTransactionWithoutHoldingOtherClients(boolean forced) {
+        lead();
+        node.activity = OPEN_TRANSACTION;
+        node.role.drain(true);
+        node.executor.advance(Duration.ofSeconds(6));
+        node.views.clear();
+        node.executor.advance(Duration.ofMinutes(1));
+        assertThat(node.views).noneMatch(RoleView::switching);
+        assertThat(view().reason()).startsWith("switches over when clients have finished their transactions");
+
+        if (forced) {
+            var unused = transferLeadership(true);
+        } else {
+            node.activity = List.of();
+        }
+        node.executor.advance(Duration.ofSeconds(4));
+        assertThat(node.log.transfers).containsExactly(RoleFixture.PEER_ID);
+    }
+
+    @Test
+    void stopRollsATransactionBackOnlyWhenItsTimeIsUp() {
+        lead();
+        node.activity = OPEN_TRANSACTION;
+        var stopped = node.role.stop(Duration.ofSeconds(30));
+        node.executor.advance(Duration.ofSeconds(29));
+        assertThat(view().writable()).isTrue();
+
+        node.executor.advance(Duration.ofSeconds(6));
+        assertThat(stopped).isCompleted();
+        assertThat(node.log.transfers).containsExactly(RoleFixture.PEER_ID);
     }
 
     @Test
@@ -135,7 +174,7 @@ class LeadershipTransferTest {
     @Test
     void engineCrashCompletesPendingTransfer() {
         lead();
-        node.activity = new Activity(1, 0);
+        node.activity = OPEN_TRANSACTION;
         var leader = transferLeadership(false);
         node.executor.advance(Duration.ofMillis(10));
         node.engine.crash();
@@ -222,7 +261,7 @@ class LeadershipTransferTest {
     @Test
     void forcedRequestOverridesAWaitingSwitchover() {
         lead();
-        node.activity = new Activity(1, 0);
+        node.activity = OPEN_TRANSACTION;
         var waiting = transferLeadership(false);
         var forced = transferLeadership(true);
         node.awaitFollowing();
@@ -247,7 +286,7 @@ class LeadershipTransferTest {
     @Test
     void switchoverThatAnEngineCrashInterruptsReportsNoSuccess() {
         lead();
-        node.activity = new Activity(1, 0);
+        node.activity = OPEN_TRANSACTION;
         var leader = transferLeadership(false);
         node.executor.advance(Duration.ofMillis(10));
         node.engine.crash();

@@ -127,8 +127,8 @@ abstract class ReplicaSetFixture {
         }
 
         @Override
-        public CompletionStage<Activity> activity() {
-            return CompletableFuture.completedFuture(new Activity(0, 0));
+        public CompletionStage<List<Work>> unfinishedWork() {
+            return CompletableFuture.completedFuture(List.of());
         }
     }
 }

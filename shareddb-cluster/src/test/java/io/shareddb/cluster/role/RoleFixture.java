@@ -13,7 +13,7 @@ import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.role.Clients;
-import io.shareddb.engine.role.Clients.Activity;
+import io.shareddb.engine.role.Clients.Work;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
@@ -44,7 +44,7 @@ final class RoleFixture {
     final MemoryStateStore store = new MemoryStateStore();
     final List<RoleView> views = new ArrayList<>();
     final List<PeerStatus> peers = new ArrayList<>();
-    Clients.Activity activity = new Clients.Activity(0, 0);
+    List<Work> activity = List.of();
     Runnable onActivityQuery = () -> {};
     Predicate<String> peerHasApplied = position -> true;
     int lostStatements;
@@ -71,7 +71,7 @@ final class RoleFixture {
         }
 
         @Override
-        public CompletionStage<Activity> activity() {
+        public CompletionStage<List<Work>> unfinishedWork() {
             onActivityQuery.run();
             return CompletableFuture.completedFuture(activity);
         }

@@ -466,7 +466,7 @@ final class ModelNode {
                     defaults.maxBackOff(),
                     defaults.failureThreshold(),
                     replayLimit,
-                    defaults.readConflictWait());
+                    defaults.readConflictWait(), defaults.switchoverWait());
         }
 
         boolean hasJoined() {

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.simulation;
 
+import java.util.Collections;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
@@ -236,14 +237,10 @@ final class ModelProxy implements Clients {
     }
 
     @Override
-    public CompletionStage<Activity> activity() {
-        CompletableFuture<Activity> result = new CompletableFuture<>();
-        process.schedule(SimulatedProcess.micros(100), () -> {
-            int idle = (int) activeWrites.stream()
-                    .filter(write -> write.phase == Phase.IN_TRANSACTION)
-                    .count();
-            result.complete(new Activity(activeWrites.size() - idle, idle));
-        });
+    public CompletionStage<List<Work>> unfinishedWork() {
+        CompletableFuture<List<Work>> result = new CompletableFuture<>();
+        Work write = new Work("a client has been writing", Duration.ZERO, false);
+        process.schedule(SimulatedProcess.micros(100), () -> result.complete(Collections.nCopies(activeWrites.size(), write)));
         return result;
     }
 }

@@ -193,11 +193,14 @@ public final class TestCluster implements AutoCloseable {
         return running.get((running.indexOf(leader) + 1) % running.size());
     }
 
-    /** Transfers leadership to {@link #follower}, and waits until the cluster is healthy. Returns the new leader. */
+    /**
+     * Transfers leadership to {@link #follower}, and waits until the cluster is healthy. Returns the new leader. A
+     * transaction that is still open after {@code SWITCHOVER_WAIT} is rolled back.
+     */
     public TestNode switchover() throws IOException {
         awaitHealthy();
         TestNode successor = follower();
-        String request = "{\"to\":\"" + successor.name() + "\"}";
+        String request = "{\"to\":\"" + successor.name() + "\",\"force\":true}";
         Poll.until(() -> "the leader can hand over to " + successor + "; " + describe(), TIMEOUT, () -> leader().send(
                         "POST", "/v1/cluster/switchover?dryRun=true", request)
                 .body()

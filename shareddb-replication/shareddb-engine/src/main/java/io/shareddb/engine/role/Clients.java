@@ -1,5 +1,8 @@
 package io.shareddb.engine.role;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.ReadEviction;
 import java.util.concurrent.CompletionStage;
@@ -10,12 +13,13 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Clients extends ReadEviction.Readers {
     /**
-     * The current activity of the sessions.
+     * A running statement, an open transaction or a lock, which a change of leader would end.
      *
-     * @param executing the number of client commands that the engine is executing
-     * @param inTransaction the number of other sessions with an open transaction
+     * @param description names the session and its work, such as "session 7 has had an open transaction"
+     * @param age the time since the work began
+     * @param expendable whether a switchover ends the work after its wait, even without force
      */
-    record Activity(int executing, int inTransaction) {}
+    record Work(String description, Duration age, boolean expendable) {}
 
     /** Returns the number of sessions that have committed through this node since the previous call. */
     int pollWriterCount();
@@ -27,10 +31,19 @@ public interface Clients extends ReadEviction.Readers {
     int pollLostStatementCount();
 
     /**
-     * Returns the current activity. Commands that begin after this call see the role that was current at the time of
+     * Returns the unfinished work. Commands that begin after this call see the role that was current at the time of
      * the call. If a new role is published first, each command is therefore either counted or subject to the new role.
      */
-    CompletionStage<Activity> activity();
+    CompletionStage<List<Work>> unfinishedWork();
+
+    /**
+     * Refuses new clients because the node stops, and ends each session between its transactions.
+     *
+     * @return a stage that completes when the clients are gone, or else after twice the {@code wait}
+     */
+    default CompletionStage<Void> dismiss(Duration wait) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /**
      * Called before sessions start writing to {@code engine}, which is about to become the leader. This is the only

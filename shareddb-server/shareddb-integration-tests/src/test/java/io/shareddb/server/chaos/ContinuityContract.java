@@ -238,7 +238,7 @@ abstract class ContinuityContract {
         for (TestNode next : List.of(third, leader)) {
             Poll.until(next + " leads", TIMEOUT, () -> {
                 machines.runOperation(
-                        next.index(), "POST", "/v1/cluster/switchover", "{\"to\":\"" + next.name() + "\"}");
+                        next.index(), "POST", "/v1/cluster/switchover", "{\"to\":\"" + next.name() + "\",\"force\":true}");
                 return true;
             });
         }

@@ -47,6 +47,7 @@ record ProgramStateScenario(TestCluster cluster) {
     private static final List<String> STATELESS_SCRIPTS = List.of(
             "CALL quiet()",
             "CALL never()",
+            "USE mysql; CALL programs#.quiet(); USE programs#",
             "CALL balanced()",
             "CALL take(); CALL give()",
             "CALL take(); DO RELEASE_ALL_LOCKS()",
@@ -62,6 +63,7 @@ record ProgramStateScenario(TestCluster cluster) {
             "INSERT INTO seen VALUES (1)",
             "INSERT INTO noting VALUES (1)",
             "INSERT INTO noting VALUES (?)",
+            "USE mysql; INSERT INTO programs#.noting VALUES (1)",
             "USE mysql; CALL programs#.zählen()");
 
     private record Session(Connection connection, String label, boolean holdsState) {}

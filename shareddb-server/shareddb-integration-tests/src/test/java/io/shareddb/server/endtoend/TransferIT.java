@@ -74,6 +74,22 @@ class TransferIT {
     }
 
     @Test
+    void openTransactionPreventsASwitchoverAndIsNamed() throws Exception {
+        TestNode follower = cluster.follower();
+        follower.execute("CREATE DATABASE unfinished", "CREATE TABLE unfinished.t (id INT PRIMARY KEY)");
+        try (Connection connection = follower.connect("unfinished");
+                Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            statement.execute("INSERT INTO t VALUES (1)");
+
+            assertThat(runCli("cluster", "switchover").output())
+                    .containsPattern("a session of root from 127.0.0.1:\\d+ has had an open transaction for \\d+ s");
+            connection.commit();
+            assertThat(queryValue(connection, "SELECT id FROM t")).isEqualTo("1");
+        }
+    }
+
+    @Test
     void gracefulLeaderShutdownOnlyPausesClientsOfOtherNodes() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "leader_stops", WRITERS);
         try (writers) {

@@ -470,12 +470,8 @@ class LeaderProxyIT {
             TestProxy.eventually(() -> proxy.proxy.metrics().count(ProxyCounter.THROTTLED_COMMITS) == 1);
             assertThat(insert).isNotDone();
             assertThat(proxy.proxy
-                            .activity()
-                            .toCompletableFuture()
-                            .get(5, TimeUnit.SECONDS)
-                            .executing())
-                    .as("a switchover does not wait for the delayed OK")
-                    .isZero();
+.unfinishedWork().toCompletableFuture().get(5, TimeUnit.SECONDS))
+                    .as("a switchover does not wait for the delayed OK").isEmpty();
 
             proxy.cluster.loseLeader(true);
 

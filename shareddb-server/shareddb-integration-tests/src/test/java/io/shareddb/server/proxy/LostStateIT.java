@@ -272,6 +272,45 @@ class LostStateIT {
     }
 
     @Test
+    void switchoverKeepsTheTrackedVariablesOfADriver() throws Exception {
+        try (Connection connection = follower.connect()) {
+            run(connection, "SET session_track_system_variables = 'time_zone'", "INSERT INTO orders VALUES ()");
+            switchOver(2);
+
+            run(connection, "INSERT INTO orders VALUES ()");
+        }
+    }
+
+    @Test
+    void switchoverKeepsASessionThatFiredATriggerOfAnotherDatabase() throws Exception {
+        try (Connection connection = follower.connect()) {
+            String insert = "INSERT INTO " + queryValue(connection, "SELECT DATABASE()") + ".audited VALUES (1)";
+            run(connection, "CREATE TABLE audited (n INT)", "CREATE TRIGGER audit AFTER INSERT ON audited FOR EACH ROW DO 1");
+            run(connection, "USE information_schema", insert);
+            switchOver(2);
+
+            run(connection, insert);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DO GET_LOCK('page', 0)                       | DO RELEASE_LOCK('page')
+            SET TRANSACTION ISOLATION LEVEL SERIALIZABLE | BEGIN; INSERT INTO orders VALUES (); COMMIT
+            """)
+    void switchoverLetsASessionEndItsRecentState(String begin, String end) throws Exception {
+        try (Connection connection = follower.connect()) {
+            run(connection, begin);
+            leader.cluster.beginSwitchover();
+            assertThat(leader.proxy.unfinishedWork().toCompletableFuture().join()).hasSize(1);
+            run(connection, end.split("; ", -1));
+            switchOver(2);
+
+            run(connection, "INSERT INTO orders VALUES ()");
+        }
+    }
+
+    @Test
     void mistypedAssignmentLeavesNoStateToLose() throws Exception {
         try (Connection connection = follower.connect()) {
             assertThatThrownBy(() -> run(connection, "SET @a = (1")).hasMessageContaining("syntax");
@@ -512,7 +551,7 @@ class LostStateIT {
     private void switchOver(int epoch) {
         leader.cluster.beginSwitchover();
         TestProxy.eventually(
-                () -> leader.proxy.activity().toCompletableFuture().join().executing() == 0);
+                () -> leader.proxy.unfinishedWork().toCompletableFuture().join().isEmpty());
         follower.cluster.peersReachable = true;
         follower.cluster.becomeFollower(epoch, FakeCluster.A, leader); // The news overtakes the handover.
         changeLeader(epoch);

@@ -61,7 +61,7 @@ final class ClusterCommands {
                 description = "The new leader. Default: the most suitable follower.")
         private @Nullable String node;
 
-        @Option(names = "--force", description = "Interrupt clients that are still busy after three seconds.")
+        @Option(names = "--force", description = "Roll back the work that has not ended within SWITCHOVER_WAIT.")
         private boolean force;
 
         @Override

@@ -117,9 +117,14 @@ public enum Setting {
     HANDOVER_WAIT(
             Group.CLUSTER,
             "5m",
-            "The time for which a stopping leader keeps serving until a follower can accept writes at once, 0s to 24h."
-                    + " A low value lets a stop interrupt writes after a long schema change."
+            "The time for which a stopping leader keeps serving until a switchover is possible, 0s to 24h."
+                    + " A low value lets a stop interrupt long transactions, and writes after a long schema change."
                     + " The supervisor must wait longer."),
+    SWITCHOVER_WAIT(
+            Group.CLUSTER,
+            "3s",
+            "The time for which a switchover holds new transactions while open ones finish, 100ms to 8s."
+                    + " A low value makes more switchovers fail. Keep it well below LEADER_WAIT."),
     READ_CONFLICT_WAIT(
             Group.CLUSTER,
             "2s",

@@ -407,7 +407,7 @@ public final class ClusterMember implements AutoCloseable {
     private static RoleSettings roleSettings(NodeConfig config) {
         return RoleSettings.defaults(
                 config.cluster().leaderTimeout().dividedBy(HEARTBEATS_PER_TIMEOUT),
-                config.cluster().readConflictWait());
+                config.cluster().readConflictWait(), config.cluster().switchoverWait());
     }
 
     private static RaftReplicatedLog openLog(

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mongodb;
 
+import java.time.Duration;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.shareddb.engine.Credentials;
@@ -69,12 +70,13 @@ final class MongoProxy extends AbstractEndpoint<SessionTable<ManagedSession>> im
     }
 
     @Override
-    public CompletionStage<Activity> activity() {
-        // A commit that starts during the poll has left the count, but may not appear as executing.
+    public CompletionStage<List<Work>> unfinishedWork() {
+        // A transaction can change its connection during the poll, or have none.
         int before = node.transactions().count();
-        return super.activity()
-                .thenApply(polled -> new Activity(
-                        polled.executing(), Math.max(before, node.transactions().count())));
+        return super.unfinishedWork()
+                .thenApply(work -> work.isEmpty() && before + node.transactions().count() > 0
+                        ? List.of(new Work("a disconnected client has had an open transaction", Duration.ZERO, false))
+                        : work);
     }
 
     @Override

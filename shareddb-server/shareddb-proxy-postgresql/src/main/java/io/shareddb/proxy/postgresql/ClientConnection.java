@@ -142,7 +142,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
             start(relay::advance);
             return;
         }
-        ProxySession started = new ProxySession(node, principal, id, link, pump);
+        ProxySession started = new ProxySession(node, principal, id, link, pump, connections.dismissal());
         session = started;
         start(started::advance);
     }

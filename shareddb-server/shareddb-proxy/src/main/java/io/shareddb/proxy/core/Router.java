@@ -44,7 +44,8 @@ public final class Router {
         /** Returns whether the client is another node's proxy. */
         boolean isPeer();
 
-        boolean inTransaction();
+        /** Returns whether a switchover waits for the session, for example because it has an open transaction. */
+        boolean hasUnfinishedWork();
 
         /** Returns whether the session has state that exists only on the leader's engine. */
         boolean isPinned();
@@ -68,7 +69,7 @@ public final class Router {
 
     /** Returns the destination of a command. The connection to it need not be open yet. */
     public static Route route(Role role, EngineRequirement requirement, RoutingContext session) {
-        if (role == Role.SWITCHING && !session.inTransaction()) {
+        if (role == Role.SWITCHING && !session.hasUnfinishedWork()) {
             return Route.WAIT; // Open transactions may finish, but no new one starts.
         }
         if (role == Role.LEADER || role == Role.SWITCHING) {

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.endpoint;
 
+import io.shareddb.proxy.endpoint.ManagedSession.WorkState;
+import io.shareddb.proxy.stats.SessionActivity;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -222,12 +224,30 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
     }
 
     @Override
-    public CompletionStage<Activity> activity() {
+    public CompletionStage<List<Work>> unfinishedWork() {
         // Each session answers on its event loop, so any command that starts later sees the current role.
-        return sessions.collect(session -> Optional.of(session.workState()))
-                .thenApply(states -> new Activity(
-                        Collections.frequency(states, ManagedSession.WorkState.EXECUTING),
-                        Collections.frequency(states, ManagedSession.WorkState.IN_TRANSACTION)));
+        return sessions.collect(session -> Optional.of(session.workState())
+                .filter(state -> state != WorkState.NONE)
+                .map(state -> session.activity()
+                        .map(activity -> describe(activity, state == WorkState.HOLDS_LOCK))
+                        .orElse(new Work("a session has had unfinished work", Duration.ZERO, false))));
+    }
+
+    /** A forwarded session has another id on the client's node, so only its address identifies it. */
+    private static Work describe(SessionActivity session, boolean holdsLock) {
+        String name = (session.peer() ? "a session" : "session " + session.id()) + " of " + session.user() + " from "
+                + session.client();
+        if (session.transactionMillis() >= 0) {
+            return new Work(name + " has had an open transaction", Duration.ofMillis(session.transactionMillis()), false);
+        }
+        String work = holdsLock ? " has been idle with a lock" : " has been running a statement";
+        return new Work(name + work, Duration.ofMillis(session.millis()), holdsLock);
+    }
+
+    @Override
+    public CompletionStage<Void> dismiss(Duration wait) {
+        Optional.ofNullable(listener).ifPresent(Channel::close);
+        return sessions.dismissal().start(wait, sessions, loops.next());
     }
 
     /** Stops listening, gives the sessions three seconds to finish their commands, and closes all connections. */

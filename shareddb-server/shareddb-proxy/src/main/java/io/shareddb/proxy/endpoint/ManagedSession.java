@@ -18,9 +18,10 @@ public interface ManagedSession {
     /** A session's use of this node's engine while this node is the leader. */
     enum WorkState {
         NONE,
-        EXECUTING,
-        /** A transaction is open, and no statement runs. */
-        IN_TRANSACTION
+        /** A statement runs, or a transaction is open. */
+        BUSY,
+        /** The session is idle, but has recently taken a lock that it may soon release. */
+        HOLDS_LOCK
     }
 
     /** Returns the id that the client was sent. May be called from any thread. */

@@ -31,6 +31,7 @@ public class SessionTable<S extends ManagedSession> {
 
     private final Map<Long, S> sessions = new ConcurrentHashMap<>();
     private final Admission admission;
+    private final Dismissal dismissal = new Dismissal();
     private final AtomicInteger counter;
 
     /**
@@ -60,6 +61,10 @@ public class SessionTable<S extends ManagedSession> {
 
     public Admission admission() {
         return admission;
+    }
+
+    public Dismissal dismissal() {
+        return dismissal;
     }
 
     /** Registers a connection that {@link Admission#open} has accepted. */

@@ -39,7 +39,7 @@ class RouterTest {
         }
 
         @Override
-        public boolean inTransaction() {
+        public boolean hasUnfinishedWork() {
             return facts.contains("transaction");
         }
 

@@ -19,7 +19,7 @@ paths:
               type: object
               properties:
                 to: {type: [string, "null"], description: "The new leader, or null for the most up-to-date node."}
-                force: {type: boolean, description: Abort running transactions if clients write continuously.}
+                force: {type: boolean, description: Roll back the work that has not ended in time.}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}

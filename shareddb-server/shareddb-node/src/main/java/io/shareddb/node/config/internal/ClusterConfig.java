@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param leaderPriority the preference for this node as the leader
  * @param leaderReturnDelay the time for which a preferred node must be healthy before it takes over
  * @param handoverWait the longest time for which a stopping leader waits for a successor
+ * @param switchoverWait the time in which open transactions may finish before a switchover
  * @param readConflictWait the time for which reads may block a follower's applier
  * @param kind whether this node is a full node, a replica or a witness
  * @param replaceAfter the time without contact after which a voter is removed, if enough voters remain; if empty,
@@ -34,6 +35,7 @@ public record ClusterConfig(
         int leaderPriority,
         Duration leaderReturnDelay,
         Duration handoverWait,
+        Duration switchoverWait,
         Duration readConflictWait,
         NodeKind kind,
         Optional<Duration> replaceAfter,

@@ -179,6 +179,7 @@ final class NodeConfigReader {
                 reader.number(Setting.LEADER_PRIORITY, 0, 100),
                 reader.duration(Setting.LEADER_RETURN_DELAY, Duration.ofSeconds(1), Duration.ofHours(1)),
                 reader.duration(Setting.HANDOVER_WAIT, Duration.ZERO, Duration.ofHours(24)),
+                reader.duration(Setting.SWITCHOVER_WAIT, Duration.ofMillis(100), Duration.ofSeconds(8)),
                 reader.duration(Setting.READ_CONFLICT_WAIT, Duration.ZERO, Duration.ofHours(24)),
                 switch (reader.choice(Setting.NODE_KIND)) {
                     case "replica" -> NodeKind.REPLICA;

@@ -53,8 +53,8 @@ final class BackendSelector implements Router.RoutingContext {
     }
 
     @Override
-    public boolean inTransaction() {
-        return session.state().inTransaction();
+    public boolean hasUnfinishedWork() {
+        return session.state().inTransaction() || session.state().pins().hasRecentLock();
     }
 
     @Override

@@ -218,7 +218,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
         return this;
     }
 
-    boolean runsStatement() {
+    public boolean runsStatement() {
         return command == CommandCode.QUERY || isExecute();
     }
 

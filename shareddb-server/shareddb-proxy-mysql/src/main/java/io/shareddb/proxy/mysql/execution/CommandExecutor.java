@@ -223,8 +223,8 @@ public final class CommandExecutor implements Backend.Owner {
         }
         boolean recent =
                 active.current() == null && System.nanoTime() - client.lastActivityNanos() < FOLLOW_UP.toNanos();
-        if (recent && (expectsFollowUp || session.state().inTransaction())) {
-            return expectsFollowUp; // The switchover treats an open transaction by its own rules.
+        if (recent && (expectsFollowUp || session.state().inTransaction() || session.state().pins().hasRecentLock())) {
+            return true; // A query of the proxy would replace the counts that the next command may read.
         }
         session.state().deferWarnings(writer);
         return steps.readState(() -> {}) || writer.isBusy();

@@ -94,6 +94,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     private @Nullable Map<String, String> variables;
     private boolean stateChanged;
     private boolean stateChangeExplained; // True if the state change has a known cause.
+    private boolean leftDatabase;
     private boolean failed;
     private boolean warned;
     private boolean returnedRows;
@@ -220,7 +221,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         return current == null && !stateChanged
                 ? SessionState.ReportedChanges.NOTHING
                 : new SessionState.ReportedChanges(
-                        current == null ? Map.of() : current, stateChanged, stateChangeExplained);
+                        current == null ? Map.of() : current, stateChanged, stateChangeExplained, leftDatabase);
     }
 
     /** Returns whether the {@link SessionVariableTracker} has anything to record after the response. */
@@ -306,6 +307,8 @@ public abstract class ResponseListener implements ResponseStream.Listener {
             session.state().onResponse(backend.route().role(), ok.status());
         }
         stateChangeExplained |= isStateChangeExplained();
+        // An engine reports its return from the database of a trigger or a routine as a change of state.
+        leftDatabase |= !ok.changes().isEmpty() && ok.changes().contains(new SessionChange.Schema(backend.database()));
         backend.applySessionChanges(ok.changes());
         if (request.statement().hasOwnSettings()) {
             backend.expectSettingsRestore();

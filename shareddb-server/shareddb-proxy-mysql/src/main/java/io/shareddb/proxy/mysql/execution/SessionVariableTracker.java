@@ -202,7 +202,10 @@ final class SessionVariableTracker {
             scheduleQueries(statement, reported.variables().keySet());
         }
         boolean byTrigger = statement.changesRows() && !reported.explained();
-        if (reported.stateChanged() && !statement.hasOwnSettings() && (statement.callsRoutine() || byTrigger)) {
+        // The definitions of the programs decide where the report proves nothing.
+        boolean inconclusive = statement.hasOwnSettings()
+                || (reported.leftDatabase() && session.clusterAccess().programs().isPresent());
+        if (reported.stateChanged() && !inconclusive && (statement.callsRoutine() || byTrigger)) {
             state.pins().add(SessionPin.of(StateKind.ROUTINE), session.metrics());
         }
     }

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
+import io.shareddb.protocol.capability.StatusFlag;
 import static io.shareddb.protocol.wire.Packets.HEADER_BYTES;
 
 import io.netty.buffer.ByteBuf;
@@ -266,7 +267,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
             case CommandCode.PING -> {
                 packet.release();
-                ping();
+                if (!endIfDismissed(true)) {
+ ping();
+}
             }
             case CommandCode.RESET_CONNECTION -> {
                 packet.release();
@@ -284,6 +287,15 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             case Preamble.COMMAND, Preamble.CHECK -> executePreamble(command, packet);
             default -> run(parser.parse(command, packet));
         }
+    }
+
+    /** Ends the session instead of running its command, if the node stops. Returns true if so. */
+    private boolean endIfDismissed(boolean isValidation) {
+        boolean ends = sessions.dismissal().refuses(isValidation) && !session.isPeer() && !session.state().lastStatus().has(StatusFlag.IN_TRANSACTION);
+        if (ends) {
+            client.refuseAndClose(ProxyErrors.shutdown());
+        }
+        return ends;
     }
 
     private void executePreamble(int command, ByteBuf packet) {
@@ -308,7 +320,13 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
     private void run(Plan plan) {
         if (plan instanceof Plan.Forward forward) {
-            executor.start(forward.command());
+            // A pool resets its settings after a commit, and an error there would look like a failed commit.
+            boolean isWork = forward.command().runsStatement() && forward.command().statement().kind() != Statement.Kind.SET;
+            if (isWork && endIfDismissed(false)) {
+                forward.command().release();
+            } else {
+                executor.start(forward.command());
+            }
         } else if (plan instanceof Plan.Local local) {
             Diagnostics.onOwnStatement(session);
             local.reply().sendTo(session);

@@ -189,12 +189,13 @@ final class RegisteredSession implements SessionHandle {
             return WorkState.NONE;
         }
         ResponseListener inFlight = active.inFlight();
-        if (inFlight == null
+        boolean executing = inFlight == null
                 ? executor.prepareHandover(writer)
-                : inFlight.backend() == writer && !inFlight.isOnlyThrottled()) {
-            return WorkState.EXECUTING;
+                : inFlight.backend() == writer && !inFlight.isOnlyThrottled();
+        if (executing || session.state().inTransaction()) {
+            return WorkState.BUSY;
         }
-        return session.state().inTransaction() ? WorkState.IN_TRANSACTION : WorkState.NONE;
+        return session.state().pins().hasRecentLock() ? WorkState.HOLDS_LOCK : WorkState.NONE;
     }
 
     @Override

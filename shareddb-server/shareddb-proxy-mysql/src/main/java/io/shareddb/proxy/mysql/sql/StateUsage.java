@@ -47,8 +47,12 @@ public final class StateUsage {
     private static final Pattern INSERT_ID_USE =
             Pattern.compile("(?i)last_insert_id|(@@[\\w\\s.`\"]{0,14}|LIKE\\s*')identity|\\bEXECUTE\\b");
 
+    /** The name alone is no use, because it is also an item in the list of tracked variables. */
+    private static final Pattern GTID_USE =
+            Pattern.compile("(?is)(@@[\\w\\s.`\"]{0,14}|\\b(session_|system_)?variables\\b.{0,1000}?)last_gtid");
+
     private static final Map<StateKind, Pattern> MENTIONS =
-            Map.of(INSERT_ID, INSERT_ID_USE, SEQUENCE_VALUE, SEQUENCE_USE, LAST_GTID, Pattern.compile("(?i)last_gtid"));
+            Map.of(INSERT_ID, INSERT_ID_USE, SEQUENCE_VALUE, SEQUENCE_USE, LAST_GTID, GTID_USE);
 
     /** Matches the code of a statement whose strings are only data. */
     private static final Pattern PLAIN =

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.state;
 
+import java.time.Duration;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
@@ -15,10 +16,14 @@ import java.util.stream.Stream;
  */
 public final class Pins {
     private static final int MAX_VARIABLES = 32;
+    private static final Set<StateKind> USUALLY_BRIEF =
+            Set.of(StateKind.NAMED_LOCK, StateKind.TABLE_LOCK, StateKind.NEXT_TRANSACTION);
+    private static final Duration BRIEF = Duration.ofSeconds(10);
 
     private final SessionSettings settings;
     private final Set<SessionPin> pins = new HashSet<>(0);
     private final Set<SessionPin> addedByLastStatement = new HashSet<>(0);
+    private long lockedSinceNanos;
 
     /** @param settings supplies the default database, which qualifies the names of temporary tables */
     Pins(SessionSettings settings) {
@@ -27,6 +32,15 @@ public final class Pins {
 
     public boolean isEmpty() {
         return pins.isEmpty();
+    }
+
+    /** Returns whether the session has a lock or a {@code SET TRANSACTION} that will probably end soon. */
+    public boolean hasRecentLock() {
+        return hasLock() && System.nanoTime() - lockedSinceNanos < BRIEF.toNanos();
+    }
+
+    private boolean hasLock() {
+        return USUALLY_BRIEF.stream().anyMatch(this::isPinnedBy);
     }
 
     /** Adds the state that no handover can carry. */
@@ -63,6 +77,9 @@ public final class Pins {
         }
         if (pins.isEmpty()) {
             metrics.recordPin(pin.reason().label());
+        }
+        if (USUALLY_BRIEF.contains(pin.reason()) && !hasLock()) {
+            lockedSinceNanos = System.nanoTime();
         }
         if (pins.add(qualified(pin))) {
             addedByLastStatement.add(qualified(pin));

@@ -372,9 +372,10 @@ public final class SessionState {
      * @param variables the new values, by lower-case name
      * @param stateChanged whether the engine reported a state change, which may concern these variables or other state
      * @param explained whether the state change may have a cause other than the executed statement
+     * @param leftDatabase whether a program has run in another database, which always counts as a state change
      */
-    public record ReportedChanges(Map<String, String> variables, boolean stateChanged, boolean explained) {
-        public static final ReportedChanges NOTHING = new ReportedChanges(Map.of(), false, false);
+    public record ReportedChanges(Map<String, String> variables, boolean stateChanged, boolean explained, boolean leftDatabase) {
+        public static final ReportedChanges NOTHING = new ReportedChanges(Map.of(), false, false, false);
     }
 
     public ProgramState programs() {

@@ -126,6 +126,11 @@ final class Batch {
         return gathered.isEmpty();
     }
 
+    /** Returns whether the batch only runs an empty query, with which drivers validate a connection. */
+    boolean isEmptyQuery() {
+        return !statements.isEmpty() && !statements.contains(SqlStatement.UNKNOWN) && statements.stream().allMatch(statement -> statement.text().isBlank());
+    }
+
     /** Reads the requests that have arrived, and returns whether the batch must start now. */
     boolean gather() {
         boolean flushed = false;

@@ -90,7 +90,7 @@ final class Dispatch implements Router.RoutingContext {
                 return prepare(onStandby, role);
             }
             case BEHIND -> {
-                if (isReadOnlyApi() && !inTransaction()) {
+                if (isReadOnlyApi() && !session.state().inTransaction()) {
                     prefersStandby = false; // The API reports which node has answered.
                 } else {
                     retryLater(ProxyErrors::behind);
@@ -273,7 +273,7 @@ final class Dispatch implements Router.RoutingContext {
     }
 
     @Override
-    public boolean inTransaction() {
+    public boolean hasUnfinishedWork() {
         return session.state().inTransaction();
     }
 
@@ -281,7 +281,7 @@ final class Dispatch implements Router.RoutingContext {
     public boolean isPinned() {
         return session.backend() != null
                 && !hasLocalConnection()
-                && (inTransaction() || session.state().isPinned());
+                && (session.state().inTransaction() || session.state().isPinned());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.proxy.endpoint.Dismissal;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
@@ -49,6 +50,7 @@ public final class ProxySession {
     private final Session session;
     private final SessionState state;
     private final RequestReader reader;
+    private final Dismissal dismissal;
     private Batch nextBatch;
     private @Nullable Dispatch opening; // Opens a backend without a request: for the login, or to reconnect.
     private volatile @Nullable Execution execution;
@@ -59,7 +61,8 @@ public final class ProxySession {
     private boolean shuttingDown;
 
     /** Creates a session for an authenticated client. {@code pump} calls {@link #advance}. */
-    public ProxySession(ProxyNode node, Principal principal, long id, Link client, Pump pump) {
+    public ProxySession(ProxyNode node, Principal principal, long id, Link client, Pump pump, Dismissal dismissal) {
+        this.dismissal = dismissal;
         this.session = new Session(node, principal, id, client, pump);
         this.state = session.state();
         this.reader = new RequestReader(session);
@@ -146,6 +149,9 @@ public final class ProxySession {
         }
         if (!nextBatch.gather()) {
             return (opening != null || (reconnectDue && session.backend() == null)) && open();
+        }
+        if (dismissal.refuses(nextBatch.isEmptyQuery()) && !session.isPeer() && !state.inTransaction()) {
+            throw new FatalException(ProxyErrors.SHUTDOWN);
         }
         stopOpening();
         phaseStartNanos = System.nanoTime();
@@ -366,18 +372,9 @@ public final class ProxySession {
         if (leader == null || leader.kind() != Backend.Kind.PRIMARY) {
             return ManagedSession.WorkState.NONE;
         }
-        if (awaitsFinalState(leader)) {
-            // A switchover can ignore open transactions, so the precaution for many busy sessions cannot prevent it.
-            return requireNonNull(leader.unread()).has(Effect.CHANGES_STATE)
-                    ? ManagedSession.WorkState.EXECUTING
-                    : ManagedSession.WorkState.IN_TRANSACTION;
-        }
-        if (isInUse(leader)) {
-            return ManagedSession.WorkState.EXECUTING;
-        }
-        return leader.status() == TransactionStatus.IDLE
-                ? ManagedSession.WorkState.NONE
-                : ManagedSession.WorkState.IN_TRANSACTION;
+        return awaitsFinalState(leader) || isInUse(leader) || leader.status() != TransactionStatus.IDLE
+                ? ManagedSession.WorkState.BUSY
+                : ManagedSession.WorkState.NONE;
     }
 
     /** Describes the session for the management API. */

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.proxy.endpoint.Dismissal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -74,7 +75,7 @@ class LostLeaderTest {
             new Principal(Login.of(Map.of("user", "app")), Principal.Origin.CLIENT, new InetSocketAddress(0), 0, ""),
             1,
             link,
-            pump);
+            pump, new Dismissal());
 
     @BeforeEach
     void logIn() {

@@ -1,0 +1,33 @@
+package io.shareddb.server.drivers;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.SharedDbTest;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.testing.Tags;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+@SharedDbTest(mode = NodeMode.PROCESS, settings = {"ENGINE_FAMILY=mysql", "READ_CONSISTENCY=strong"})
+class MySqlDriversIT extends DriversContract {
+    MySqlDriversIT(TestCluster cluster, TestDatabase database) {
+        super(cluster, database);
+    }
+
+    @Override
+    String scheme() {
+        return "mysql";
+    }
+
+    @Override
+    Map<String, String> scripts() {
+        return Map.of("transactions.php", "php", "transactions.rb", "ruby", "transactions.js", "node-with-mysql2");
+    }
+
+    @Override
+    List<String> jdbcUrls(String location) {
+        String mode = location.contains(",") ? "sequential:" : "";
+ return List.of("jdbc:mysql://" + location + "?failOverReadOnly=false", "jdbc:mariadb:" + mode + "//" + location + "?sslMode=trust");
+    }
+}
