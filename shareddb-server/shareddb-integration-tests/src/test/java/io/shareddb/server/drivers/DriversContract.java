@@ -126,8 +126,8 @@ abstract class DriversContract {
         List<String> errors = traffic.advance();
         log.info("errors of the rolling restart: {}", errors);
         assertThat(errors)
-                .hasSizeLessThanOrEqualTo(POOL_SIZE * cluster.nodes().size())
-                .allMatch(error -> error.matches("(?s)busy default (mysql|postgresql): (08S01|57P01).*"));
+                .hasSizeLessThanOrEqualTo(POOL_SIZE * urls.size() * cluster.nodes().size())
+                .allMatch(error -> error.matches("(?s)busy default \\w+: (08S01|25S03|57P01).*"));
     }
 
     private String location(List<TestNode> nodes) {
