@@ -283,7 +283,7 @@ class LostStateIT {
 
     @Test
     void switchoverKeepsASessionThatFiredATriggerOfAnotherDatabase() throws Exception {
-        try (Connection connection = follower.connect()) {
+        try (Connection connection = connectWithKnownPrograms("")) {
             String insert = "INSERT INTO " + queryValue(connection, "SELECT DATABASE()") + ".audited VALUES (1)";
             run(connection, "CREATE TABLE audited (n INT)", "CREATE TRIGGER audit AFTER INSERT ON audited FOR EACH ROW DO 1");
             run(connection, "USE information_schema", insert);

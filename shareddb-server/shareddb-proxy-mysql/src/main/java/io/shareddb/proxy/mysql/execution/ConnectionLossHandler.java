@@ -299,6 +299,7 @@ final class ConnectionLossHandler {
      */
     boolean notExecuted(ResponseListener refused) {
         active.endInFlight();
+        session.state().pins().undoLastStatement();
         removeBackend(refused.backend());
         refused.backend().close();
         if (refused.request().large()) { // Most of the command is no longer buffered, so it cannot be retried.

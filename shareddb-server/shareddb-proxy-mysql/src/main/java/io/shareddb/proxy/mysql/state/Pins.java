@@ -86,7 +86,7 @@ public final class Pins {
         }
     }
 
-    /** Removes the pins of the last statement, after the engine failed to parse it and executed nothing. */
+    /** Removes the pins of the last statement, of which the engine has executed nothing. */
     public void undoLastStatement() {
         pins.removeAll(addedByLastStatement);
     }
