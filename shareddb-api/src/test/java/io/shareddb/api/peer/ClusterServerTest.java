@@ -410,8 +410,7 @@ class ClusterServerTest {
                     .hasMessageContaining("is CLUSTER_SECRET the same on all nodes?");
             assertThat(warnings.poll(10, TimeUnit.SECONDS))
                     .startsWith("node1 has no connection with a peer at 127.0.0.1:")
-                    .contains("it rejects this node's certificate")
-                    .endsWith("is CLUSTER_SECRET the same on all nodes?");
+                    .contains("it rejects this node's certificate");
             assertThatThrownBy(() -> untrusted.open(donor, SnapshotFormat.ROWS)).hasMessageContaining("CLUSTER_SECRET");
         }
     }

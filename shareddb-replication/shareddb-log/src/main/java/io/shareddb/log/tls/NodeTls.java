@@ -4,6 +4,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -222,6 +223,9 @@ public final class NodeTls {
 
     /** Names every likely cause, because only the message tells them apart and each JDK words it differently. */
     private String explain(SSLException failure) {
+        if (failure instanceof SslHandshakeTimeoutException) {
+            return "the TLS handshake timed out";
+        }
         if (failure instanceof NotSslRecordException) {
             return "it does not use TLS: it is not a Shared DB node, or has CLUSTER_TLS=off";
         }
@@ -232,7 +236,7 @@ public final class NodeTls {
     /** Explains a handshake that the peer abandoned. The JDK's HTTP client sends no alert that would tell the cause. */
     public String explainClosedHandshake() {
         return "it closed the connection during the TLS handshake, because it timed out or because it rejects this"
-                + " node's certificate: " + troubleshootingHint;
+                + " node's certificate; its own log has the reason";
     }
 
     /** Returns a description that contains no key material. */

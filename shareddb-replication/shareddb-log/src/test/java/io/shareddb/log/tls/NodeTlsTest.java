@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.Socket;
@@ -132,6 +133,13 @@ class NodeTlsTest {
             }
         }
         return new Outcome(client.failure, server.failure);
+    }
+
+    @Test
+    void slowHandshakeIsNotBlamedOnTheSecret() {
+        NodeTls local = node("n1", "the secret");
+        assertThat(local.explain(new SslHandshakeTimeoutException("late"))).contains("the TLS handshake timed out");
+        assertThat(local.explainClosedHandshake()).doesNotContain("CLUSTER_SECRET");
     }
 
     @Test

@@ -31,8 +31,7 @@ class TrustIT {
                             && hasLineContaining(
                                     Layout.of(node).operatorLog(),
                                     node.name() + " has no connection with a peer at 127.0.0.1:",
-                                    "it rejects this node's certificate",
-                                    ADVICE));
+                                    "it rejects this node's certificate"));
         }
     }
 
