@@ -5,6 +5,7 @@ import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.repair.RestartRequiredException;
 import io.shareddb.engine.NoEngineException;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
@@ -195,8 +196,8 @@ final class ServerCommand implements Callable<Integer> {
                 || config.cluster().kind() == NodeKind.WITNESS) {
             return config;
         }
-        long available = CacheSize.availableMegabytes();
-        long size = CacheSize.choose(
+        long available = MemoryBudget.systemLimit();
+        long size = MemoryBudget.sizeLiveCache(
                 available, config.engineProvider().cacheShare(), config.engine().memoryMegabytes());
         log.info("the engine's cache gets {} MiB of {} MiB; ENGINE_MEMORY sets another size", size, available);
         Map<Setting, String> sized = new HashMap<>(options);

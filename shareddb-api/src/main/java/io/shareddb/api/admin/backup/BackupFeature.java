@@ -67,7 +67,7 @@ public final class BackupFeature implements AutoCloseable {
                         objects, settings.codec(), settings.archiveDelay(), new ArchivingNode(operations)));
         catalog = new BackupCatalog(directory, archive.map(ContinuousArchive::target), nodes, monitor::name);
         resolver = new RestorePointResolver(host, catalog, () -> monitor.view().id());
-        instances = new PointInTimeInstances(host, resolver);
+        instances = new PointInTimeInstances(host, resolver, this::closeIdleInstances);
         cache = new PointInTimeCache(instances);
         backups = new Backups(host, catalog, resolver, instances, monitor, archive);
         restores = new Restores(host, resolver, instances, cache, backups, monitor);
@@ -81,6 +81,10 @@ public final class BackupFeature implements AutoCloseable {
             scheduler.tick(Instant.now(), archive.flatMap(ContinuousArchive::protection));
         });
         archive.ifPresent(this::startArchive);
+    }
+
+    private void closeIdleInstances() {
+        cache.evictIdle(0);
     }
 
     private void startArchive(ContinuousArchive started) {

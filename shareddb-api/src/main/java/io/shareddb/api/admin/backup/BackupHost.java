@@ -7,6 +7,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.history.LogHistory;
 import java.io.IOException;
@@ -62,6 +63,8 @@ public interface BackupHost {
 
     /** Returns the server program that runs scratch engines. Its version series matches the node's engine. */
     BackupEngine.ScratchProgram scratchProgram();
+
+    MemoryBudget memory();
 
     /** Returns whether this node is the leader and accepts writes. */
     boolean isLeader();

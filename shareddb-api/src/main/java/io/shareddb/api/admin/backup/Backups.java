@@ -93,8 +93,10 @@ public final class Backups {
 
     /** Dumps this node's engine and records the outcome as a cluster event. */
     StoredBackup create(BackupRequest request, boolean verify, BackupJob job) throws IOException, InterruptedException {
+        String failure = " failed";
         try {
             StoredBackup stored = copyToTarget(storedLocally(dump(request, job)), job);
+            failure = " was created, but its verification failed";
             stored = verify ? verify(stored, job) : stored;
             monitor.recordEvent(
                     "backup",
@@ -106,7 +108,7 @@ public final class Backups {
             return stored;
         } catch (IOException | EngineException | ProblemException e) {
             monitor.recordEvent(
-                    "backup", "error", null, "Backup " + request.name() + " failed", String.valueOf(e.getMessage()));
+                    "backup", "error", null, "Backup " + request.name() + failure, String.valueOf(e.getMessage()));
             throw e;
         }
     }

@@ -7,6 +7,7 @@ import io.shareddb.engine.backup.BackupEngine.ScratchProgram;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,11 +35,13 @@ final class PointInTimeInstances implements AutoCloseable {
 
     private final RestorePointResolver resolver;
     private final BackupHost host;
+    private final Runnable closeIdle;
     private final Semaphore permits = new Semaphore(MAX_ENGINES);
-    private final Set<ScratchInstance> running = ConcurrentHashMap.newKeySet();
+    private final Map<ScratchInstance, MemoryBudget.Reservation> running = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    PointInTimeInstances(BackupHost host, RestorePointResolver resolver) {
+    PointInTimeInstances(BackupHost host, RestorePointResolver resolver, Runnable closeIdle) {
+        this.closeIdle = closeIdle;
         this.resolver = resolver;
         this.host = host;
     }
@@ -158,15 +161,21 @@ final class PointInTimeInstances implements AutoCloseable {
 
     private ScratchInstance start(Path directory) throws IOException, InterruptedException {
         ScratchProgram scratchProgram = host.scratchProgram();
+        if (!host.memory().fits(scratchProgram.demand())) {
+            closeIdle.run();
+        }
+        MemoryBudget.Reservation memory = host.memory().reserve(scratchProgram.demand());
         if (!permits.tryAcquire()) {
+            memory.close();
             throw new IOException(
                     "this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
         }
         try {
-            ScratchInstance engine = scratchProgram.start(directory);
-            running.add(engine);
+            ScratchInstance engine = scratchProgram.starter().start(directory, memory.cache());
+            running.put(engine, memory);
             return engine;
         } catch (IOException | InterruptedException | RuntimeException e) {
+            memory.close();
             permits.release();
             throw e;
         }
@@ -174,7 +183,9 @@ final class PointInTimeInstances implements AutoCloseable {
 
     private void stop(ScratchInstance engine) {
         engine.close();
-        if (running.remove(engine)) {
+        MemoryBudget.Reservation memory = running.remove(engine);
+        if (memory != null) {
+            memory.close();
             permits.release();
         }
     }
@@ -183,7 +194,7 @@ final class PointInTimeInstances implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        running.forEach(this::stop);
+        running.keySet().forEach(this::stop);
         try {
             boolean unused = permits.tryAcquire(MAX_ENGINES, 10, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

@@ -151,7 +151,7 @@ public final class Restores {
         if (!resolver.coversCurrentState()) {
             backups.create(
                     new Backups.BackupRequest("before-restore", Backup.Kind.manual, requestedBy, /* snapshot= */ false),
-                    hasScratchProgram(),
+                    canStartScratchEngine(),
                     job);
         }
     }
@@ -311,10 +311,9 @@ public final class Restores {
         }
     }
 
-    private boolean hasScratchProgram() {
+    private boolean canStartScratchEngine() {
         try {
-            var unused = host.scratchProgram();
-            return true;
+            return host.memory().fits(host.scratchProgram().demand());
         } catch (ProblemException e) {
             return false;
         }

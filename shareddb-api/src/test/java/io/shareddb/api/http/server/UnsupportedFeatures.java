@@ -26,6 +26,7 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.history.LogHistory;
@@ -155,6 +156,11 @@ final class UnsupportedFeatures implements AutoCloseable {
         @Override
         public RestoreEngine restoreEngine() {
             throw notSupported("restore");
+        }
+
+        @Override
+        public MemoryBudget memory() {
+            return new MemoryBudget(0);
         }
 
         @Override

@@ -82,8 +82,10 @@ record MySqlBackupEngine(EngineConfig config, Supplier<MySqlProcess> engine) imp
         if (!binaries.kind().isCompatibleWith(kind)) {
             throw new EngineException("it has " + binaries.describe());
         }
-        return parent -> new MySqlScratchInstance(
-                ScratchEngine.start(binaries, config.cache(), new AdminPoolFactory(), parent),
-                () -> engine.get().access());
+        return new ScratchProgram(
+                binaries.scratchDemand(),
+                (parent, megabytes) -> new MySqlScratchInstance(
+                        ScratchEngine.start(binaries, config.cache(), new AdminPoolFactory(), parent, megabytes),
+                        () -> engine.get().access()));
     }
 }

@@ -152,7 +152,7 @@ public final class MySqlProvider implements EngineProvider {
 
         @Override
         public EngineProcess manage(EngineConfig config, Resources resources) {
-            return new ManagedEngine(configure(config, resources));
+            return new ManagedEngine(configure(config, resources), resources.memory(), /* expendable= */ false);
         }
 
         @Override

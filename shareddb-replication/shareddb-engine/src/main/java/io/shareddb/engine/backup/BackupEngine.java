@@ -2,6 +2,7 @@ package io.shareddb.engine.backup;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -44,11 +45,14 @@ public interface BackupEngine {
     record Snapshot(EnginePosition position, String fileSuffix, Optional<String> warning, List<String> differences) {}
 
     /** A server program that can run scratch engines. */
+    record ScratchProgram(MemoryBudget.Demand demand, ScratchStarter starter) {}
+
+    /** Starts scratch engines within the memory that the caller has reserved. */
     @FunctionalInterface
-    interface ScratchProgram {
+    interface ScratchStarter {
 
         /** Creates an empty instance in a new subdirectory of {@code parent}. The caller must close it. */
-        ScratchInstance start(Path parent) throws IOException, InterruptedException;
+        ScratchInstance start(Path parent, int cacheMegabytes) throws IOException, InterruptedException;
     }
 
     /** Returns the file name suffix of an uncompressed dump: a dot and lower-case letters, such as {@code .sql}. */

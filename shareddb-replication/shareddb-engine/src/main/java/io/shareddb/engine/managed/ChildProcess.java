@@ -137,6 +137,15 @@ public final class ChildProcess {
         }
     }
 
+    /** Makes the kernel kill this process and its later children first when the memory runs out. */
+    public void makeExpendable() {
+        try {
+            Files.writeString(Path.of("/proc/" + pid() + "/oom_score_adj"), "1000");
+        } catch (IOException e) {
+            log.debug("cannot raise the OOM score: pid={}", pid(), e); // Only Linux has that file.
+        }
+    }
+
     public long pid() {
         return process.pid();
     }

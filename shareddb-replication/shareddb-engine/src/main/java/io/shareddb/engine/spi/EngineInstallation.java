@@ -8,6 +8,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.managed.MemoryBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -37,7 +38,8 @@ public interface EngineInstallation {
             Credentials account,
             Optional<Certificate> certificate,
             EngineOwner owner,
-            List<String> peerKeys) {
+            List<String> peerKeys,
+            MemoryBudget memory) {
         @Override
         public String toString() {
             return "Resources[" + directory + "]"; // The keys are secret.

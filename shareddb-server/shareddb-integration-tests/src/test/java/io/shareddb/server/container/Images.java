@@ -68,6 +68,10 @@ public final class Images {
      * @param context an empty directory for the build
      */
     static String withMongoDb(Path context) throws IOException, InterruptedException {
+        String existing = System.getProperty("shareddb.test.image.mongodb");
+        if (existing != null) {
+            return existing;
+        }
         String base = "mongo:8";
         if (!Shell.ROOT.succeeds("docker image inspect " + base)) {
             base = "shareddb-imitation:mongodb";

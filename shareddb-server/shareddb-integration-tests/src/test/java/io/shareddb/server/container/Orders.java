@@ -61,7 +61,7 @@ interface Orders {
             }
         }
 
-        private static MongoClient connect(int port, String password) {
+        static MongoClient connect(int port, String password) {
             return MongoClients.create("mongodb://root:" + password + "@127.0.0.1:" + port + "/?timeoutMS=15000");
         }
     }

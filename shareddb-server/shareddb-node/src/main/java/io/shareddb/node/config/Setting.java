@@ -331,7 +331,7 @@ public enum Setting {
             "The size of the managed engine's InnoDB buffer pool, shared_buffers or WiredTiger cache, at least"
                     + " 16MiB. MongoDB uses at least 256MiB. The default applies to shareddb up and to embedded nodes."
                     + " Without this setting, shareddb server takes half of the memory above 1GiB, or a quarter for"
-                    + " PostgreSQL."),
+                    + " PostgreSQL, and a small container lowers the default to a quarter of its memory."),
     WAL_THROTTLE(
             Group.ENGINE,
             "true",

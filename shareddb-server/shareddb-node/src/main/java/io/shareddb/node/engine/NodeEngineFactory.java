@@ -18,6 +18,7 @@ import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.PreviousOwner;
 import io.shareddb.engine.check.AppliedDdl;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineOwner;
 import io.shareddb.engine.spi.EngineProvider;
@@ -57,12 +58,19 @@ public final class NodeEngineFactory {
     private final NodeConfig config;
     private final NodeLayout layout;
     private final EngineProvider provider;
+    private final MemoryBudget memory;
     private @Nullable EngineInstallation installation; // Guarded by this.
 
     public NodeEngineFactory(NodeConfig config, NodeLayout layout) {
         this.config = config;
         this.layout = layout;
         this.provider = config.engineProvider();
+        this.memory = new MemoryBudget(
+                config.engine().external().isPresent() ? 0 : config.engine().memoryMegabytes());
+    }
+
+    public MemoryBudget memory() {
+        return memory;
     }
 
     /** Checks that the program of a managed engine is usable, before the node contacts any peer. */
@@ -124,7 +132,8 @@ public final class NodeEngineFactory {
                 account(),
                 Optional.empty(),
                 new EngineOwner(membership.clusterId(), local.id().value()),
-                List.of());
+                List.of(),
+                memory);
         new Rebuild(source, point, layout.rebuild(), statusListener).run(seed -> {
             provider.deleteScratchLeftovers(layout.scratch());
             Files.createDirectories(work);
@@ -240,7 +249,7 @@ public final class NodeEngineFactory {
         return program.manage(
                 config.engine(),
                 new EngineInstallation.Resources(
-                        layout.directory(), sqlFiles, port, account(), certificate, owner, peerKeys));
+                        layout.directory(), sqlFiles, port, account(), certificate, owner, peerKeys, memory));
     }
 
     /**

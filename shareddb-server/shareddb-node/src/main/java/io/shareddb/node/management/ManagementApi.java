@@ -27,6 +27,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.monitor.StatusReader;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.spi.EngineProvider;
@@ -84,7 +85,8 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
             HttpPeerClient peers,
             NodeTrust trust,
             ClientAddresses clients,
-            Optional<SSLContext> tls)
+            Optional<SSLContext> tls,
+            MemoryBudget memory)
             implements AdminClient.NodeNames {
         NodeConfig config() {
             return settings.current();

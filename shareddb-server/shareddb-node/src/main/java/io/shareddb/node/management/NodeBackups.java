@@ -9,6 +9,7 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.history.LogHistory;
@@ -128,6 +129,11 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
                             + e.getMessage(),
                     "Install the server program on the node's machine, and set ENGINE_BINARY to its path."));
         }
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return node.memory();
     }
 
     @Override

@@ -198,7 +198,8 @@ public final class NodeRuntime implements AutoCloseable {
                             peerClient,
                             trust,
                             clients,
-                            tls.admin()),
+                            tls.admin(),
+                            engineFactory.memory()),
                     closer);
             settings.onChange(current -> management.monitor().idleDetector().recordActivity());
             closer.register(

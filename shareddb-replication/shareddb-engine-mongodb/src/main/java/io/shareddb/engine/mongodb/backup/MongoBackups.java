@@ -8,6 +8,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.CaptureBarrier;
 import io.shareddb.engine.mongodb.oplog.OplogPosition;
@@ -174,6 +175,10 @@ public record MongoBackups(ManagedMongo engine, ReadableHistory history) impleme
 
     @Override
     public ScratchProgram scratchProgram(EngineKind kind) {
-        return parent -> ScratchMongod.start(engine.home(), parent);
+        // A replayed write can need as much cache as it had in the live engine.
+        int preferred = Math.max(Mongod.DEFAULT_CACHE_MEGABYTES, engine.home().cacheMegabytes());
+        return new ScratchProgram(
+                new MemoryBudget.Demand(320, Mongod.MIN_CACHE_MEGABYTES, preferred),
+                (parent, megabytes) -> ScratchMongod.start(engine.home().program(), parent, megabytes));
     }
 }

@@ -2,7 +2,6 @@ package io.shareddb.engine.mongodb.backup;
 
 import static io.shareddb.engine.mongodb.process.Commands.document;
 
-import com.mongodb.MongoCommandException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mongodb.oplog.OplogPosition;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
-import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -29,22 +27,19 @@ import org.bson.RawBsonDocument;
  */
 final class OplogReplay {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
-    private static final int TOO_LARGE_FOR_CACHE = 388;
 
     private final Storage target;
     private final Loader loader;
     private final IndexBuilder indexes;
     private final TaskContext task;
-    private final int maxCacheMegabytes;
     private final List<BsonDocument> batch = new ArrayList<>();
     private int batchBytes;
 
-    OplogReplay(Storage target, Loader loader, TaskContext task, int maxCacheMegabytes) {
+    OplogReplay(Storage target, Loader loader, TaskContext task) {
         this.target = target;
         this.loader = loader;
         this.indexes = new IndexBuilder(target);
         this.task = task;
-        this.maxCacheMegabytes = maxCacheMegabytes;
     }
 
     void run(ScratchInstance.HistoryRange range, LongConsumer progress) throws IOException, InterruptedException {
@@ -194,27 +189,9 @@ final class OplogReplay {
     private void flush() throws IOException {
         task.report("Replaying the oplog");
         if (!batch.isEmpty()) {
-            applyBatch();
+            target.apply(batch);
         }
         batch.clear();
         batchBytes = 0;
-    }
-
-    /** Grows the cache only for a write that needs it, because the node's own engine shares the machine's memory. */
-    private void applyBatch() {
-        try {
-            target.apply(batch);
-        } catch (MongoCommandException e) {
-            BsonArray results = e.getResponse().getArray("results", new BsonArray());
-            int failed = results.indexOf(BsonBoolean.FALSE);
-            if (e.getErrorCode() != TOO_LARGE_FOR_CACHE || failed < 0 || failed != results.size() - 1) {
-                throw e;
-            }
-            String cache = "cache_size=" + maxCacheMegabytes + "M";
-            target.client()
-                    .getDatabase("admin")
-                    .runCommand(document("setParameter", 1, "wiredTigerEngineRuntimeConfig", cache));
-            target.apply(batch.subList(failed, batch.size()));
-        }
     }
 }

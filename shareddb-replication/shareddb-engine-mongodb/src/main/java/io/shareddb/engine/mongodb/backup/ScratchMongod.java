@@ -51,12 +51,14 @@ public final class ScratchMongod implements ScratchInstance {
     static final String READER = "shareddb_reader";
 
     private static final Logger log = LoggerFactory.getLogger(ScratchMongod.class);
+    private static final int TOO_LARGE_FOR_CACHE = 388;
     private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final List<String> OPTIONS = List.of(
             "--replSet=scratch",
             "--bind_ip=127.0.0.1",
             "--oplogSize=100",
+            "--setParameter=maxIndexBuildMemoryUsageMegabytes=50",
             "--setParameter=ttlMonitorEnabled=false",
             "--setParameter=minSnapshotHistoryWindowInSeconds=5",
             "--setParameter=diagnosticDataCollectionEnabled=false");
@@ -64,18 +66,17 @@ public final class ScratchMongod implements ScratchInstance {
     private final Mongod server;
     private final Storage storage;
     private final Loader loader;
-    private final int maxCacheMegabytes;
 
-    private ScratchMongod(Mongod server, int maxCacheMegabytes) {
-        this.maxCacheMegabytes = maxCacheMegabytes;
+    private ScratchMongod(Mongod server) {
         this.server = server;
         this.storage = new Storage(server.client());
         this.loader = new Loader(storage);
     }
 
-    static ScratchMongod start(Mongod.Home original, Path parent) throws IOException, InterruptedException {
+    static ScratchMongod start(MongodProgram program, Path parent, int cacheMegabytes)
+            throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(parent.toAbsolutePath().normalize(), "engine-");
-        return start(newHome(original.program(), directory, Mongod.DEFAULT_CACHE_MEGABYTES), original.cacheMegabytes());
+        return start(newHome(program, directory, cacheMegabytes));
     }
 
     private static Mongod.Home newHome(MongodProgram program, Path directory, int cacheMegabytes) throws IOException {
@@ -83,11 +84,9 @@ public final class ScratchMongod implements ScratchInstance {
         return new Mongod.Home(program, directory, EngineResources.freePort(), keys, cacheMegabytes);
     }
 
-    private static ScratchMongod start(Mongod.Home home, int maxCacheMegabytes)
-            throws IOException, InterruptedException {
+    private static ScratchMongod start(Mongod.Home home) throws IOException, InterruptedException {
         Files.createDirectory(home.data());
-        ScratchMongod scratch = new ScratchMongod(
-                new Mongod(home, home.directory(), OPTIONS), Math.max(home.cacheMegabytes(), maxCacheMegabytes));
+        ScratchMongod scratch = new ScratchMongod(new Mongod(home, home.directory(), OPTIONS));
         try {
             scratch.initiate();
             return scratch;
@@ -105,7 +104,7 @@ public final class ScratchMongod implements ScratchInstance {
     public static void rebuild(MongodProgram program, int cacheMegabytes, Path directory, EngineInstallation.Seed seed)
             throws IOException, InterruptedException {
         Mongod.Home home = newHome(program, directory, cacheMegabytes);
-        ScratchMongod scratch = start(home, cacheMegabytes);
+        ScratchMongod scratch = start(home);
         try {
             var unused = scratch.load(seed.backup(), true, "", seed.taskContext());
             if (seed.replay().isPresent()) {
@@ -138,6 +137,7 @@ public final class ScratchMongod implements ScratchInstance {
     }
 
     private void initiate() throws InterruptedException {
+        server.process().makeExpendable();
         server.awaitReady();
         BsonDocument member =
                 document("_id", 0, "host", "127.0.0.1:" + server.home().port());
@@ -164,7 +164,7 @@ public final class ScratchMongod implements ScratchInstance {
                 DumpFile.load(new BufferedInputStream(dump), trusted, storage, loader, task);
                 return Optional.empty();
             } catch (MongoCommandException e) {
-                if (Storage.isTransient(e)) {
+                if (Storage.isTransient(e) || e.getErrorCode() == TOO_LARGE_FOR_CACHE) {
                     throw e;
                 }
                 throw new DumpException(Storage.reason(e), e);
@@ -186,7 +186,7 @@ public final class ScratchMongod implements ScratchInstance {
     @Override
     public void replay(HistoryRange range, TaskContext task, LongConsumer progress) throws IOException {
         FutureTask<Boolean> replay = new FutureTask<>(() -> {
-            new OplogReplay(storage, loader, task, maxCacheMegabytes).run(range, progress);
+            new OplogReplay(storage, loader, task).run(range, progress);
             return true;
         });
         DaemonThreads.start("scratch-oplog", replay);

@@ -37,7 +37,7 @@ public final class Mongod {
     /** A smaller cache does not always have room for a write of the largest document. */
     public static final int DEFAULT_CACHE_MEGABYTES = 512;
 
-    private static final int MIN_CACHE_MEGABYTES = 256;
+    public static final int MIN_CACHE_MEGABYTES = 256;
     private static final int MAX_CONNECTIONS = 16;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Pattern RECOVERING_JOURNAL = Pattern.compile("Recovering log (\\d{1,9}) through (\\d{1,9})");

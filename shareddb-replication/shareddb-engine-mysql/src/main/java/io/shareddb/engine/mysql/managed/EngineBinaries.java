@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.NoEngineException;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.log.io.FailureText;
@@ -59,6 +60,11 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
         String displayName() {
             return displayName;
         }
+    }
+
+    /** Returns the memory that a scratch engine of this product needs. */
+    public MemoryBudget.Demand scratchDemand() {
+        return new MemoryBudget.Demand(product == Product.MARIADB ? 96 : 224, 32, 128);
     }
 
     /** Returns the engine that the settings specify. */

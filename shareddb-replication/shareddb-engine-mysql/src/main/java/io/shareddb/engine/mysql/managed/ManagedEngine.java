@@ -10,6 +10,7 @@ import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
@@ -76,6 +77,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private static final Pattern PAGES_TO_RECOVER = Pattern.compile("To recover: (?:LSN \\S+ )?(\\d{1,18}) pages");
 
     private final ManagedEngineConfig config;
+    private final boolean expendable;
     private final ManagedData data;
     private final EngineProgram program;
     private final MySqlFlavor flavor;
@@ -96,7 +98,14 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     /** A process and the data directory on which it started. */
     private record StartedProcess(ChildProcess process, FileIdentity data) {}
 
+    /** Creates a temporary engine, which the kernel kills first when the memory runs out. */
     public ManagedEngine(ManagedEngineConfig config) {
+        this(config, new MemoryBudget(config.bufferPoolMegabytes()), /* expendable= */ true);
+    }
+
+    /** Creates an engine whose file copies take their memory from {@code memory}. */
+    public ManagedEngine(ManagedEngineConfig config, MemoryBudget memory, boolean expendable) {
+        this.expendable = expendable;
         this.config = config;
         this.program = EngineProgram.of(config.binaries().product());
         this.flavor = program.flavor();
@@ -104,7 +113,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss =
                 new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.marker());
-        this.snapshots = new ManagedFileSnapshots(config, data.path(), flavor, this::access, this::replaceData);
+        this.snapshots = new ManagedFileSnapshots(config, memory, data.path(), flavor, this::access, this::replaceData);
     }
 
     /** Returns the flavors of all products that can run as a managed engine. */
@@ -228,6 +237,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             InitFile.writeOwnerOnly(initFile, program.initFileSql(operator, config.clients(), createAccounts));
             List<String> command = EngineOptions.of(config, program.options(config.binaries()), data.path(), initFile);
             ChildProcess started = ChildProcess.start(command, directory, ChildProcess.NO_INPUT, logFile());
+            if (expendable) {
+                started.makeExpendable();
+            }
             Files.writeString(directory.resolve("engine.pid"), started.pid() + "\n");
             return started;
         });

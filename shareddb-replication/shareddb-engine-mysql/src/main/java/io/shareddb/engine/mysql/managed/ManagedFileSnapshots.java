@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.snapshot.FileSnapshots;
@@ -48,6 +49,7 @@ final class ManagedFileSnapshots implements FileSnapshots {
     private final Path incoming;
     private final Path recovery;
     private final ManagedEngineConfig config;
+    private final MemoryBudget memory;
     private final Path data;
     private final MySqlFlavor flavor;
     private final String version;
@@ -64,11 +66,13 @@ final class ManagedFileSnapshots implements FileSnapshots {
      */
     ManagedFileSnapshots(
             ManagedEngineConfig config,
+            MemoryBudget memory,
             Path data,
             MySqlFlavor flavor,
             Supplier<EngineAccess> access,
             Consumer<Path> install) {
         this.config = config;
+        this.memory = memory;
         this.outgoing = config.directory().resolve("outgoing");
         this.incoming = config.directory().resolve("incoming");
         this.recovery = config.directory().resolve("outgoing.engine");
@@ -109,10 +113,9 @@ final class ManagedFileSnapshots implements FileSnapshots {
             Folders.delete(outgoing);
             FilesWriter writer = new FilesWriter(out);
             StagingReporter reporter = new StagingReporter(writer, progress);
-            EnginePosition position = flavor.dataDirectoryCopier().copy(engine, data, outgoing, reporter);
-            if (exact || flavor.dataDirectoryCopier().needsRecovery()) {
-                position = recover(position, reporter);
-            }
+            EnginePosition position = exact || flavor.dataDirectoryCopier().needsRecovery()
+                    ? copyAndRecover(engine, reporter)
+                    : flavor.dataDirectoryCopier().copy(engine, data, outgoing, reporter);
             FilesHeader header = header(position);
             writer.writeFiles(
                     outgoing,
@@ -135,17 +138,19 @@ final class ManagedFileSnapshots implements FileSnapshots {
         }
     }
 
-    /** Recovers the staged copy. Another thread reports meanwhile, because a receiver gives up on a silent donor. */
-    private EnginePosition recover(EnginePosition reached, StagingReporter reporter)
+    /** Stages a copy. Another thread reports during its recovery, because a receiver gives up on a silent donor. */
+    private EnginePosition copyAndRecover(EngineAccess engine, StagingReporter reporter)
             throws IOException, InterruptedException {
         var timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("copy-recovery"));
-        try {
+        try (MemoryBudget.Reservation reserved =
+                memory.reserve(config.binaries().scratchDemand())) {
+            EnginePosition reached = flavor.dataDirectoryCopier().copy(engine, data, outgoing, reporter);
             var unused = timer.scheduleWithFixedDelay(
                     () -> reporter.accept(new SnapshotProgress("recovering the copy", 99, 0, 0)),
                     1,
                     1,
                     TimeUnit.SECONDS);
-            return SnapshotFiles.recover(outgoing, reached, config.temporaryIn(recovery));
+            return SnapshotFiles.recover(outgoing, reached, config.temporaryIn(recovery, reserved.cache()));
         } finally {
             timer.shutdown();
             timer.awaitTermination(1, TimeUnit.DAYS); // The writer is not thread-safe.

@@ -77,7 +77,8 @@ public final class ScratchEngine implements AutoCloseable {
      *
      * @param cache the directory that holds the template of an empty data directory
      */
-    public static ScratchEngine start(EngineBinaries binaries, Path cache, DataSourceFactory connections, Path parent)
+    public static ScratchEngine start(
+            EngineBinaries binaries, Path cache, DataSourceFactory connections, Path parent, int bufferPoolMegabytes)
             throws IOException, InterruptedException {
         Path directory = Files.createDirectories(parent.resolve(randomHex().substring(0, 8)));
         List<String> options = new ArrayList<>(OPTIONS);
@@ -85,6 +86,7 @@ public final class ScratchEngine implements AutoCloseable {
         Credentials unused = new Credentials("unused", randomHex());
         ScratchEngine scratch = new ScratchEngine(
                 ManagedEngineConfig.of(directory, cache, binaries, EngineResources.freePort(), unused, connections)
+                        .withBufferPoolMegabytes(bufferPoolMegabytes)
                         .withOptions(options));
         try {
             scratch.engine.start();
@@ -99,11 +101,11 @@ public final class ScratchEngine implements AutoCloseable {
     /** Replaces this empty engine's data with a snapshot, and then replaces the snapshot's accounts with definers. */
     void loadSnapshot(BufferedInputStream snapshot, TaskContext taskContext) throws IOException, InterruptedException {
         Path staging = directory.resolveSibling(directory.getFileName() + "-snapshot");
-        engine.close(); // Its guard would otherwise log in to the loader, which takes over the port.
+        engine.close(); // The loader takes over its memory.
         try {
             // Loading rows needs the options of a cluster's engine.
-            ManagedEngineConfig loader = ManagedEngineConfig.of(
-                    staging, config.cache(), config.binaries(), config.port(), config.clients(), config.connections());
+            ManagedEngineConfig loader =
+                    config.temporaryIn(staging, config.bufferPoolMegabytes()).withOptions(List.of());
             SnapshotFiles.extract(loader, snapshot, taskContext);
             engine.replaceData(staging.resolve("data"));
         } finally {

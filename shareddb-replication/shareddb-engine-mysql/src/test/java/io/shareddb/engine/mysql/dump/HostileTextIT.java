@@ -248,7 +248,7 @@ class HostileTextIT {
         }
         TaskContext task = new TaskContext(directory, phase -> {});
         try (ScratchEngine scratch = ScratchEngine.start(
-                        EngineUnderTest.binaries(), EngineUnderTest.CACHE, new TestConnections(), directory);
+                        EngineUnderTest.binaries(), EngineUnderTest.CACHE, new TestConnections(), directory, 32);
                 BulkConnection copy = BulkConnection.open(scratch.access())) {
             MySqlScratchInstance instance = new MySqlScratchInstance(scratch, () -> access);
             assertThat(instance.load(new ByteArrayInputStream(backUp()), true, "", task))

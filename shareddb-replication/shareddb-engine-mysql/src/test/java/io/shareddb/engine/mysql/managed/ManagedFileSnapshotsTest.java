@@ -8,6 +8,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.snapshot.FilesHeader;
 import io.shareddb.engine.snapshot.FilesWriter;
@@ -81,6 +82,7 @@ class ManagedFileSnapshotsTest {
     private ManagedFileSnapshots snapshots(Path home) {
         return new ManagedFileSnapshots(
                 config(home),
+                new MemoryBudget(0),
                 home.resolve("data"),
                 new MariaDbFlavor(),
                 () -> {

@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.postgresql.managed.ManagedPostgres;
 import io.shareddb.engine.postgresql.process.Programs;
 import io.shareddb.engine.postgresql.process.ServerSettings;
@@ -37,6 +38,10 @@ public record PostgresBackups(EngineConfig config, Programs programs, Supplier<E
 
     @Override
     public ScratchProgram scratchProgram(EngineKind kind) {
-        return parent -> new ScratchServer(programs, ServerSettings.of(config), parent);
+        // A restore runs two servers, so each gets half of the memory.
+        return new ScratchProgram(new MemoryBudget.Demand(96, 32, 128), (parent, megabytes) -> {
+            ServerSettings settings = ServerSettings.of(config).with("shared_buffers", megabytes / 2 + "MB");
+            return new ScratchServer(programs, settings, parent);
+        });
     }
 }

@@ -89,7 +89,6 @@ public final class ScratchServer implements ScratchInstance {
         this.wal = new WalDirectory(home.data());
         this.settings = configured
                 .withoutSubscriptions()
-                .with("shared_buffers", "64MB")
                 .with("fsync", "off")
                 .with("hot_standby", "off")
                 .with("wal_keep_size", "0")
@@ -215,6 +214,7 @@ public final class ScratchServer implements ScratchInstance {
         Files.deleteIfExists(home.data().resolve("postgresql.auto.conf"));
         Files.write(home.data().resolve(signalFile), new byte[0]);
         Postmaster started = new Postmaster(home, home.data(), serverSettings);
+        started.makeExpendable();
         process = started;
         return started;
     }
