@@ -137,12 +137,12 @@ public final class ChildProcess {
         }
     }
 
-    /** Makes the kernel kill this process and its later children first when the memory runs out. */
-    public void makeExpendable() {
+    /** Makes the kernel kill a process and its later children first when the memory runs out. */
+    public static void makeExpendable(long pid) {
         try {
-            Files.writeString(Path.of("/proc/" + pid() + "/oom_score_adj"), "1000");
+            Files.writeString(Path.of("/proc/" + pid + "/oom_score_adj"), "1000");
         } catch (IOException e) {
-            log.debug("cannot raise the OOM score: pid={}", pid(), e); // Only Linux has that file.
+            log.debug("cannot raise the OOM score: pid={}", pid, e); // Only Linux has that file.
         }
     }
 

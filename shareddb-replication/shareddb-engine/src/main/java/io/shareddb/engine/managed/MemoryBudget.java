@@ -52,7 +52,6 @@ public final class MemoryBudget {
         return Math.max(Math.min(defaultCache, limit / 4), spare / CACHE_STEP * CACHE_STEP);
     }
 
-    /** Returns whether {@link #reserve} would succeed now. */
     public synchronized boolean fits(Demand demand) {
         return free(demand) >= demand.overhead() + demand.minCache();
     }
@@ -77,7 +76,7 @@ public final class MemoryBudget {
     }
 
     private long free(Demand demand) {
-        long liveEngine = liveCache == 0 ? 0 : liveCache + demand.overhead();
+        long liveEngine = liveCache == 0 ? 0 : Math.max(liveCache, demand.minCache()) + demand.overhead();
         return limit - operator - liveEngine - reserved;
     }
 

@@ -56,7 +56,7 @@ class ResourceLimitsIT {
         fill(Family.MYSQL);
         checkBackgroundWork(new Orders.Rows(Family.MYSQL), arguments);
         cli("backup create --node node1 --format snapshot --verify --wait");
-        assertThat(shell.run("docker exec $NODE-1 ls /data/backups")).contains(".files");
+        assertThat(shell.run("docker exec $NODE-1 ls /data/dumps")).contains(".files");
         cli("node reseed node2 --yes --wait");
         assertThat(shell.run("docker logs $NODE-2")).contains("the received copy is now the engine's data");
         assertNothingWasKilled(1);

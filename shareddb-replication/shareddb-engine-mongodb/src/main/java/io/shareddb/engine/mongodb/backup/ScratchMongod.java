@@ -76,15 +76,13 @@ public final class ScratchMongod implements ScratchInstance {
     static ScratchMongod start(MongodProgram program, Path parent, int cacheMegabytes)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(parent.toAbsolutePath().normalize(), "engine-");
-        return start(newHome(program, directory, cacheMegabytes));
+        return startIn(program, directory, cacheMegabytes);
     }
 
-    private static Mongod.Home newHome(MongodProgram program, Path directory, int cacheMegabytes) throws IOException {
+    private static ScratchMongod startIn(MongodProgram program, Path directory, int cacheMegabytes)
+            throws IOException, InterruptedException {
         KeyFile keys = KeyFile.derive(List.of(UUID.randomUUID().toString()));
-        return new Mongod.Home(program, directory, EngineResources.freePort(), keys, cacheMegabytes);
-    }
-
-    private static ScratchMongod start(Mongod.Home home) throws IOException, InterruptedException {
+        Mongod.Home home = new Mongod.Home(program, directory, EngineResources.freePort(), keys, cacheMegabytes);
         Files.createDirectory(home.data());
         ScratchMongod scratch = new ScratchMongod(new Mongod(home, home.directory(), OPTIONS));
         try {
@@ -103,8 +101,8 @@ public final class ScratchMongod implements ScratchInstance {
      */
     public static void rebuild(MongodProgram program, int cacheMegabytes, Path directory, EngineInstallation.Seed seed)
             throws IOException, InterruptedException {
-        Mongod.Home home = newHome(program, directory, cacheMegabytes);
-        ScratchMongod scratch = start(home);
+        ScratchMongod scratch = startIn(program, directory, cacheMegabytes);
+        Mongod.Home home = scratch.server.home();
         try {
             var unused = scratch.load(seed.backup(), true, "", seed.taskContext());
             if (seed.replay().isPresent()) {
@@ -137,7 +135,7 @@ public final class ScratchMongod implements ScratchInstance {
     }
 
     private void initiate() throws InterruptedException {
-        server.process().makeExpendable();
+        ChildProcess.makeExpendable(server.process().pid());
         server.awaitReady();
         BsonDocument member =
                 document("_id", 0, "host", "127.0.0.1:" + server.home().port());

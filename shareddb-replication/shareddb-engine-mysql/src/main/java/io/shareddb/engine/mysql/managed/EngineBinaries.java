@@ -62,7 +62,6 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
         }
     }
 
-    /** Returns the memory that a scratch engine of this product needs. */
     public MemoryBudget.Demand scratchDemand() {
         return new MemoryBudget.Demand(product == Product.MARIADB ? 96 : 224, 32, 128);
     }

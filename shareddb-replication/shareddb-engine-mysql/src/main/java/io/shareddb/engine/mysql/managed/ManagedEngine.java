@@ -238,7 +238,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             List<String> command = EngineOptions.of(config, program.options(config.binaries()), data.path(), initFile);
             ChildProcess started = ChildProcess.start(command, directory, ChildProcess.NO_INPUT, logFile());
             if (expendable) {
-                started.makeExpendable();
+                ChildProcess.makeExpendable(started.pid());
             }
             Files.writeString(directory.resolve("engine.pid"), started.pid() + "\n");
             return started;

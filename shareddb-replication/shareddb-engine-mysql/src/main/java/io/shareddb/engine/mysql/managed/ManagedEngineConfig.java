@@ -38,9 +38,6 @@ public record ManagedEngineConfig(
         if (port < 1 || port > 65535) {
             throw new IllegalArgumentException("port: " + port + " (expected: 1 to 65535)");
         }
-        if (bufferPoolMegabytes < 5) {
-            throw new IllegalArgumentException("bufferPoolMegabytes: " + bufferPoolMegabytes + " (expected: >= 5)");
-        }
     }
 
     /** Returns a configuration with a 128 MB buffer pool and a stall timeout of 60 seconds. */

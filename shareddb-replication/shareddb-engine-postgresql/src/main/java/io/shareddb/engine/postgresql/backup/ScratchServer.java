@@ -6,6 +6,7 @@ import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
@@ -214,7 +215,7 @@ public final class ScratchServer implements ScratchInstance {
         Files.deleteIfExists(home.data().resolve("postgresql.auto.conf"));
         Files.write(home.data().resolve(signalFile), new byte[0]);
         Postmaster started = new Postmaster(home, home.data(), serverSettings);
-        started.makeExpendable();
+        ChildProcess.makeExpendable(started.pid());
         process = started;
         return started;
     }

@@ -58,10 +58,6 @@ public final class Postmaster {
         this.process = ChildProcess.start(command, home.programs().directory(), ChildProcess.NO_INPUT, home.log());
     }
 
-    public void makeExpendable() {
-        process.makeExpendable();
-    }
-
     static List<String> arguments(ServerHome home, Path data, ServerSettings settings) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("-D", data.toString()));
         arguments.addAll(settings.atLeast(ControlFile.read(data).limits())
