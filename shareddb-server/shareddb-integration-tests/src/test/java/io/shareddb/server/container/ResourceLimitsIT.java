@@ -57,7 +57,24 @@ class ResourceLimitsIT {
         checkBackgroundWork(new Orders.Rows(Family.MYSQL), arguments);
         cli("backup create --node node1 --format snapshot --verify --wait");
         assertThat(shell.run("docker exec $NODE-1 ls /data/dumps")).contains(".files");
-        cli("node reseed node2 --yes --wait");
+        assertNothingWasKilled(1);
+    }
+
+    @Test
+    void mariaDbDonatesItsFilesWhileABranchRuns() throws Exception {
+        String arguments = "-e HISTORY_RETENTION_SIZE=16MB " + limitedTo("1g") + Images.sharedDb(Family.MYSQL);
+        startFirst(arguments);
+        fill(Family.MYSQL);
+        for (int part = 0; part < 10; part++) { // Random data displaces the start of the log.
+            String sql = "UPDATE bulk.pages SET body = HEX(RANDOM_BYTES(900)) WHERE id % 20 = " + part;
+            Family.MYSQL.execute(port, PASSWORD, sql);
+        }
+        cli("backup create --name full --format snapshot --wait");
+        cli("branch create --at full");
+
+        start(2, "-e PEERS=node1 -e NODE_KIND=replica " + arguments);
+
+        awaitHealthy(2);
         assertThat(shell.run("docker logs $NODE-2")).contains("the received copy is now the engine's data");
         assertNothingWasKilled(1);
     }
