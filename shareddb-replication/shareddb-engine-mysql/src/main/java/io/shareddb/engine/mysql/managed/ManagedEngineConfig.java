@@ -38,9 +38,6 @@ public record ManagedEngineConfig(
         if (port < 1 || port > 65535) {
             throw new IllegalArgumentException("port: " + port + " (expected: 1 to 65535)");
         }
-        if (bufferPoolMegabytes < 5) {
-            throw new IllegalArgumentException("bufferPoolMegabytes: " + bufferPoolMegabytes + " (expected: >= 5)");
-        }
     }
 
     /** Returns a configuration with a 128 MB buffer pool and a stall timeout of 60 seconds. */
@@ -55,9 +52,10 @@ public record ManagedEngineConfig(
                 directory, cache, binaries, port, clients, connections, 128, Duration.ofSeconds(60), List.of());
     }
 
-    /** Returns the configuration of a small second engine with the same options, on a free port. */
-    ManagedEngineConfig temporaryIn(Path otherDirectory) throws IOException {
+    /** Returns the configuration of a second engine with the same options, on a free port. */
+    public ManagedEngineConfig temporaryIn(Path otherDirectory, int megabytes) throws IOException {
         return of(otherDirectory, cache, binaries, EngineResources.freePort(), clients, connections)
+                .withBufferPoolMegabytes(megabytes)
                 .withOptions(options);
     }
 
