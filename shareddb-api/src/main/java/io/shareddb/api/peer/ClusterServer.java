@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * POST /v1/drain       DrainRequest → DrainRequest; 409 if it addresses another node
  * POST /v1/remove      RemoveRequest → RemoveRequest; 409 if the node is not removed
  * POST /v1/join        JoinRequest → JoinResult; 409 if the node cannot join now
- * POST /v1/announce    Member → Member; announces the caller's address
+ * POST /v1/announce    Member → the holder of that ID; 409 if another running process holds it
  * POST /v1/accounts    AccountQuery → AccountResponse from the local engine; 409 if it is not running
  * POST /v1/password    PasswordRequest → PasswordResult; 409 if this node is not the leader
  * POST /v1/marker      the sequence number that covers a new marker; 409 if the engine is not a replica set's primary
@@ -114,10 +114,7 @@ public final class ClusterServer implements AutoCloseable {
                 .blocking("POST", "/v1/drain", operation(DrainRequest.class, service::drain))
                 .blocking("POST", "/v1/remove", operation(RemoveRequest.class, service::remove))
                 .blocking("POST", "/v1/join", operation(JoinRequest.class, service::join))
-                .blocking("POST", "/v1/announce", operation(Member.class, member -> {
-                    service.announce(member);
-                    return CompletableFuture.completedFuture(member);
-                }))
+                .blocking("POST", "/v1/announce", operation(Member.class, service::announce))
                 .blocking("POST", "/v1/accounts", operation(AccountQuery.class, service::accounts))
                 .blocking("POST", "/v1/password", operation(PasswordRequest.class, service::changePassword))
                 .blocking(

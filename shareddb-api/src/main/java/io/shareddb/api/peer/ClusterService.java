@@ -39,8 +39,8 @@ public interface ClusterService extends OperationService {
      */
     CompletionStage<JoinResult> join(JoinRequest request);
 
-    /** Records the address that another node has announced. */
-    void announce(Member member);
+    /** See {@link io.shareddb.cluster.peer.PeerStatusPoller#onAnnouncement}. */
+    CompletionStage<Member> announce(Member member);
 
     /**
      * Looks up accounts in the local engine. The stage fails with {@link io.shareddb.cluster.peer.OperationException}

@@ -165,8 +165,9 @@ class ClusterServerTest {
         }
 
         @Override
-        public void announce(Member peer) {
+        public CompletionStage<Member> announce(Member peer) {
             announced.add(peer);
+            return CompletableFuture.completedFuture(peer);
         }
 
         @Override

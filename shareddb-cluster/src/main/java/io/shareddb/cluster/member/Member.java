@@ -1,6 +1,7 @@
 package io.shareddb.cluster.member;
 
 import io.shareddb.log.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node and the addresses at which peers and clients reach it. Immutable.
@@ -12,9 +13,17 @@ import io.shareddb.log.NodeId;
  * @param clusterPort the port for other nodes, which carries the cluster API and the Raft log
  * @param adminPort the port of the management API and the web UI
  * @param kind the node's function in the cluster
+ * @param instance a random value that changes at each start and so tells a node from its copies, or null if unknown
  */
 public record Member(
-        NodeId id, String name, String host, int clientPort, int clusterPort, int adminPort, NodeKind kind) {
+        NodeId id,
+        String name,
+        String host,
+        int clientPort,
+        int clusterPort,
+        int adminPort,
+        NodeKind kind,
+        @Nullable String instance) {
     public Member {
         if (host.isBlank()) {
             throw new IllegalArgumentException("host: '" + host + "' (expected: an address or name)");
@@ -24,9 +33,17 @@ public record Member(
         checkPort("adminPort", adminPort);
     }
 
+    public Member(NodeId id, String name, String host, int clientPort, int clusterPort, int adminPort, NodeKind kind) {
+        this(id, name, host, clientPort, clusterPort, adminPort, kind, null);
+    }
+
     /** Creates a member of kind {@link NodeKind#FULL}. */
     public Member(NodeId id, String name, String host, int clientPort, int clusterPort, int adminPort) {
         this(id, name, host, clientPort, clusterPort, adminPort, NodeKind.FULL);
+    }
+
+    public Member withInstance(@Nullable String newInstance) {
+        return new Member(id, name, host, clientPort, clusterPort, adminPort, kind, newInstance);
     }
 
     private static void checkPort(String name, int port) {

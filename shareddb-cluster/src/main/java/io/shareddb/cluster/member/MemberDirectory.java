@@ -11,12 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the current addresses of the members. The Raft log decides which nodes are members. Each member reports its
  * own address, peers forward it, and this class persists it. Thread-safe; reads do not block.
  */
 public final class MemberDirectory {
+    private static final Logger log = LoggerFactory.getLogger(MemberDirectory.class);
     private static final String DOCUMENT_NAME = "members";
 
     private record Document(List<Member> members) {}
@@ -84,18 +87,14 @@ public final class MemberDirectory {
         return others;
     }
 
-    /**
-     * Records the address that a member reported for itself. Reports from non-members are ignored.
-     *
-     * @return whether a known address has changed
-     */
-    public boolean update(Member reported) {
+    /** Records the address that a member reported for itself. Reports from non-members are ignored. */
+    public void update(Member reported) {
         Member before = membersById.get(reported.id());
         if (before == null) {
             addIfAbsent(reported);
-            return false;
+        } else if (!before.equals(reported) && put(reported)) {
+            log.info("{} moved: {}", reported.id(), reported);
         }
-        return !before.equals(reported) && put(reported);
     }
 
     /** Records a member's address as reported by another node, unless an address is already known. */
@@ -111,13 +110,15 @@ public final class MemberDirectory {
         put(member);
     }
 
+    /** Returns whether more than the instance has changed. The restart of a peer must not need this node's disk. */
     private synchronized boolean put(Member member) {
-        if (member.equals(membersById.get(member.id()))) {
+        Map<NodeId, Member> next = new TreeMap<>(membersById);
+        Member before = next.put(member.id(), member);
+        replace(next);
+        if (before != null && before.withInstance(member.instance()).equals(member)) {
             return false;
         }
-        Map<NodeId, Member> next = new TreeMap<>(membersById);
-        next.put(member.id(), member);
-        replace(next);
+        save(store, next.values());
         return true;
     }
 
@@ -135,12 +136,12 @@ public final class MemberDirectory {
                 .removeIf(id -> before != null && before.contains(id) && !newIds.contains(id) && !id.equals(selfId));
         if (next.size() != membersById.size()) {
             replace(next);
+            save(store, next.values());
         }
     }
 
     private void replace(Map<NodeId, Member> next) {
         membersById = Collections.unmodifiableMap(next);
         updateMembers();
-        save(store, next.values());
     }
 }

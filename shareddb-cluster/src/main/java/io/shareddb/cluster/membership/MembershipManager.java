@@ -156,7 +156,7 @@ public final class MembershipManager {
             return refuse(self.describe() + " is not the leader");
         }
         if (current.get().committedMembers().contains(joining.id())) {
-            directory.update(joining);
+            directory.addIfAbsent(joining);
             return buildJoinResult(request);
         }
         return client.fetchReport(joining.clusterAddress())
@@ -527,13 +527,6 @@ public final class MembershipManager {
                         peerMembers.all());
             }
             removalListener.accept("was removed from the cluster");
-        }
-    }
-
-    /** Records the address that a node has announced. */
-    public void onAnnouncement(Member member) {
-        if (directory.update(member)) {
-            log.info("{} moved: {}", member.id(), member);
         }
     }
 }

@@ -80,8 +80,10 @@ public record NodeStatus(
         HALTED(""),
         /** A schema change may have computed other rows than on the leader, which has not compared them yet. */
         UNCONFIRMED(""),
-        /** The leader's engine works, but needs an administrator. */
-        ENGINE_WARNING("");
+        /** The cluster has removed or refused this process, which runs only to report that. */
+        EXCLUDED(""),
+        /** The node works, but needs an administrator. */
+        WARNING("");
 
         private final String text;
 
@@ -185,6 +187,11 @@ public record NodeStatus(
         Set<Condition> all = EnumSet.of(condition);
         all.addAll(conditions);
         return copy(reason, disk, all).withAddedReason(condition.text() + detail);
+    }
+
+    /** Returns a copy that needs an administrator, or this status if {@code warning} is empty. */
+    public NodeStatus withWarning(String warning) {
+        return warning.isEmpty() ? this : withCondition(Condition.WARNING, warning);
     }
 
     /** Returns a copy that reports long work on the data, or this status if {@code description} is empty. */

@@ -35,6 +35,6 @@ public interface PeerClient {
      */
     CompletionStage<Membership> propose(PeerAddress address, Membership plan);
 
-    /** Notifies a node of this node's current address. */
+    /** Calls {@link PeerStatusPoller#onAnnouncement} on a node. */
     CompletionStage<Member> announce(PeerAddress address, Member self);
 }

@@ -43,6 +43,13 @@ public record PeerReport(
         @Nullable Long monitorVersion,
         @Nullable RecoveryPlan promotion) {
 
+    /** Returns whether the reporting process belongs to {@code cluster}, and was neither removed nor refused. */
+    boolean takesPartIn(String cluster) {
+        return agreed != null
+                && agreed.clusterId().equals(cluster)
+                && !status.conditions().contains(NodeStatus.Condition.EXCLUDED);
+    }
+
     /** Returns whether the reporting node's cluster has replaced {@code cluster}, and does not include {@code node}. */
     public boolean leavesBehind(String cluster, NodeId node) {
         return agreed != null && agreed.replaces().contains(cluster) && !promotes(cluster, node);

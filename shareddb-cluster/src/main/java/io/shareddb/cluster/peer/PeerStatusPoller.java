@@ -17,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -28,10 +31,15 @@ import org.slf4j.LoggerFactory;
  * Tracks the status and the addresses of all other members. Thread-safe.
  *
  * <p>The poller watches a reachable member, which then sends its changes by itself. It polls an unreachable member,
- * both at its known address and at the addresses from {@link Discovery}.
+ * both at its known address and at the addresses from {@link Discovery}. A member's ID belongs to the process that
+ * answers at the known address, so the member can move only after a request to that address has failed.
  */
 public final class PeerStatusPoller implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerStatusPoller.class);
+    private static final String NOT_POLLED = "not polled yet";
+    private static final Duration COPY_WARNING_DURATION = Duration.ofHours(1);
+
+    private record CopyWarning(String text, long untilNanos) {}
 
     private record LastPoll(@Nullable NodeStatus status, long lastResponseNanos, boolean reachable, String problem) {}
 
@@ -44,6 +52,9 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final Consumer<PeerReport> listener;
     private final Map<NodeId, LastPoll> lastPolls = new HashMap<>(); // guarded by this
     private final Set<PeerAddress> inFlight = new HashSet<>(); // guarded by this; one request per address at a time
+    private final Set<NodeId> awaitedPeers = ConcurrentHashMap.newKeySet(); // They have not accepted this process.
+    private final CompletableFuture<String> refusal = new CompletableFuture<>();
+    private volatile CopyWarning copyWarning = new CopyWarning("", 0);
     private boolean closed; // guarded by this
 
     /**
@@ -71,7 +82,8 @@ public final class PeerStatusPoller implements AutoCloseable {
         long now = nanoTime.getAsLong();
         directory
                 .others(selfId)
-                .forEach(member -> lastPolls.put(member.id(), new LastPoll(null, now, false, "not polled yet")));
+                .forEach(member -> lastPolls.put(member.id(), new LastPoll(null, now, false, NOT_POLLED)));
+        awaitedPeers.addAll(lastPolls.keySet());
     }
 
     /** Starts polling every {@code period} on {@code executor}, which the caller must shut down. */
@@ -85,19 +97,26 @@ public final class PeerStatusPoller implements AutoCloseable {
         boolean anyUnreachable = false;
         for (Member member : directory.others(selfId)) {
             synchronized (this) {
-                lastPolls.putIfAbsent(member.id(), new LastPoll(null, nanoTime.getAsLong(), false, "not polled yet"));
+                lastPolls.putIfAbsent(member.id(), new LastPoll(null, nanoTime.getAsLong(), false, NOT_POLLED));
             }
             addresses.add(member.clusterAddress());
             anyUnreachable |= !isReachable(member.id());
         }
+        addresses.forEach(this::requestReport); // The log waits for these answers, and the discovery may block.
         if (anyUnreachable) {
-            addresses.addAll(discovery.addresses());
+            discovery.addresses().stream().filter(addresses::add).forEach(this::requestReport);
         }
-        directory.member(selfId).ifPresent(member -> addresses.remove(member.clusterAddress()));
-        addresses.forEach(this::requestReport);
+    }
+
+    private Member self() {
+        return directory.member(selfId).orElseThrow();
     }
 
     private void requestReport(PeerAddress address) {
+        if (address.equals(self().clusterAddress())) {
+            markUnreachable(address, null, "this node has that address");
+            return;
+        }
         synchronized (this) {
             if (closed || !inFlight.add(address)) {
                 return;
@@ -143,12 +162,16 @@ public final class PeerStatusPoller implements AutoCloseable {
             listener.accept(report);
             return;
         }
-        if (peerCluster == null || !peerCluster.clusterId().equals(directory.clusterId()) || id.equals(selfId)) {
+        if (!report.takesPartIn(directory.clusterId()) || id.equals(selfId)) {
+            markUnreachable(address, null, "the node at that address is not in this cluster");
             return;
         }
-        if (directory.update(report.member())) {
-            log.info("{} moved: {}", id, report.member());
+        if (findRival(report.member())
+                .filter(rival -> !rival.clusterAddress().equals(address))
+                .isPresent()) {
+            return;
         }
+        directory.update(report.member());
         report.members().forEach(directory::addIfAbsent);
         announceIfOutdated(address, report);
         listener.accept(report);
@@ -174,22 +197,82 @@ public final class PeerStatusPoller implements AutoCloseable {
         return before == null || !(now.equals(before) || now.withoutFreeSpace().equals(before.withoutFreeSpace()));
     }
 
-    /** Sends this node's address to a member whose report lists an outdated one. */
+    /** Claims this node's ID from a member whose report lists another address or instance. */
     private void announceIfOutdated(PeerAddress address, PeerReport report) {
-        Optional<Member> self = directory.member(selfId);
-        boolean outdated = report.members().stream()
-                .anyMatch(member -> member.id().equals(selfId)
-                        && !self.filter(member::equals).isPresent());
-        if (outdated && self.isPresent()) {
-            client.announce(address, self.get()).whenComplete((unused, failure) -> {
-                if (failure == null) {
-                    log.info(
-                            "{} was notified of this node's address: {}",
-                            report.member().describe(),
-                            self.get());
+        Member self = self();
+        if (report.members().stream().anyMatch(member -> member.id().equals(selfId) && !member.equals(self))) {
+            client.announce(address, self).whenComplete((holder, failure) -> {
+                if (self.equals(holder)) {
+                    awaitedPeers.remove(report.member().id());
+                } else if (failure != null && Failures.unwrap(failure) instanceof OperationException refused) {
+                    refusal.complete("was refused as a copy: " + refused.getMessage());
                 }
             });
+        } else if (!report.members().isEmpty()) { // A starting peer lists no members.
+            awaitedPeers.remove(report.member().id());
         }
+    }
+
+    /** Returns the known process with the ID of {@code claimant}, unless it is the claimant or the member has moved. */
+    private synchronized Optional<Member> findRival(Member claimant) {
+        LastPoll poll = lastPolls.get(claimant.id());
+        boolean silent = poll != null && !poll.reachable() && !poll.problem().equals(NOT_POLLED);
+        return directory
+                .member(claimant.id())
+                .filter(known -> !known.equals(claimant))
+                .filter(known -> !silent || known.clusterAddress().equals(claimant.clusterAddress()));
+    }
+
+    /**
+     * Decides whether a process may use its ID. The claimant retries unless it is accepted or refused.
+     *
+     * @return {@code claimant} if it is accepted; fails with {@link OperationException} only if another process has
+     *     just answered under the same ID
+     */
+    public CompletionStage<Member> onAnnouncement(Member claimant) {
+        Member rival = findRival(claimant).orElse(null);
+        if (rival == null) {
+            directory.update(claimant);
+            return CompletableFuture.completedFuture(claimant);
+        }
+        if (claimant.id().equals(selfId)) {
+            return CompletableFuture.failedFuture(refuse(claimant, rival));
+        }
+        return client.fetchReport(rival.clusterAddress()).thenApply(report -> {
+            if (!report.takesPartIn(directory.clusterId())
+                    || !report.member().id().equals(claimant.id())) {
+                return rival;
+            }
+            if (!report.member().equals(claimant)) {
+                client.announce(rival.clusterAddress(), claimant); // The original reports its copy too.
+                throw refuse(claimant, report.member());
+            }
+            directory.update(claimant);
+            return claimant;
+        });
+    }
+
+    private OperationException refuse(Member copy, Member original) {
+        String text = "a copy of " + original.name() + " that advertises " + copy.clusterAddress() + " was refused";
+        log.warn("{}, because {} is running", text, original.describe());
+        copyWarning = new CopyWarning(text, nanoTime.getAsLong() + COPY_WARNING_DURATION.toNanos());
+        return new OperationException(original.describe() + " was already running with this ID");
+    }
+
+    /** Returns whether this process may act as a member toward {@code peer}. Does not block. */
+    public boolean isAcceptedBy(NodeId peer) {
+        return !awaitedPeers.contains(peer) && !refusal.isDone();
+    }
+
+    /** Returns a stage that completes with the reason if a peer refuses this process as a copy. */
+    public CompletionStage<String> refusal() {
+        return refusal;
+    }
+
+    /** Describes the copy that this node has recently refused, or returns an empty string. */
+    public String warning() {
+        CopyWarning last = copyWarning;
+        return nanoTime.getAsLong() - last.untilNanos() < 0 ? last.text() : "";
     }
 
     private void onFailure(PeerAddress address, Throwable failure) {

@@ -24,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerStatusPollerTest {
     private final Member self = member("a", 7001);
@@ -33,6 +35,7 @@ class PeerStatusPollerTest {
     private final Map<PeerAddress, PeerReport> responses = new HashMap<>();
     private final List<PeerReport> receivedReports = new ArrayList<>();
     private final Map<PeerAddress, Member> announced = new HashMap<>();
+    private final CompletableFuture<Member> announcementResult = new CompletableFuture<>();
     private long nanos;
     private final IdleDetector idleDetector = new IdleDetector(() -> nanos);
     private boolean streamsReports;
@@ -61,7 +64,7 @@ class PeerStatusPollerTest {
         @Override
         public CompletionStage<Member> announce(PeerAddress address, Member sender) {
             announced.put(address, sender);
-            return CompletableFuture.completedFuture(sender);
+            return announcementResult;
         }
 
         @Override
@@ -227,5 +230,108 @@ class PeerStatusPollerTest {
         new MemberDirectory(membership, self, store).update(moved);
         assertThat(new MemberDirectory(membership, self, store).member(other.id()))
                 .contains(moved);
+    }
+
+    private void run(Member member) {
+        responses.put(member.clusterAddress(), report(member, membership, 7));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7002, 7009})
+    void refusesACopyWhileTheOriginalAnswers(int advertisedPort) {
+        Member copy = member("b", advertisedPort).withInstance("copy");
+        run(other);
+        assertThat(poller.onAnnouncement(copy)).as("before the first poll").isCompletedExceptionally();
+        responses.put(new PeerAddress("127.0.0.1", 7009), report(copy, membership, 3));
+        poller.poll();
+
+        assertThat(poller.onAnnouncement(copy))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(OperationException.class);
+        assertThat(directory.member(other.id())).contains(other);
+        assertThat(receivedReports).extracting(PeerReport::member).containsOnly(other);
+        assertThat(announced).containsEntry(other.clusterAddress(), copy);
+        assertThat(poller.warning()).contains("a copy of node-b", ":" + advertisedPort);
+        nanos += Duration.ofHours(1).toNanos();
+        assertThat(poller.warning()).isEmpty();
+    }
+
+    @Test
+    void refusesACopyOfItself() {
+        assertThat(poller.onAnnouncement(member("a", 7009))).isCompletedExceptionally();
+        assertThat(directory.member(self.id())).contains(self);
+        assertThat(poller.warning()).contains("a copy of node-a");
+    }
+
+    @Test
+    void acceptsARestartBeforeItHasNoticedTheCrash() {
+        run(other);
+        poller.poll();
+        Member restarted = other.withInstance("restarted");
+        run(restarted);
+        assertThat(poller.onAnnouncement(restarted)).isCompletedWithValue(restarted);
+        assertThat(poller.warning()).isEmpty();
+    }
+
+    @Test
+    void moveWaitsForAFailedPollWithoutBeingRefused() {
+        run(other);
+        poller.poll();
+        responses.clear();
+        Member moved = member("b", 7005);
+        assertThat(poller.onAnnouncement(moved))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(PeerException.class);
+        poller.poll();
+        assertThat(poller.onAnnouncement(moved)).isCompletedWithValue(moved);
+    }
+
+    @Test
+    void findsAMemberWhoseAddressThisNodeHasTaken() {
+        directory.update(member("b", self.clusterPort()));
+        run(member("b", 7009));
+        poller.poll();
+        assertThat(directory.member(other.id())).contains(member("b", 7009));
+    }
+
+    @Test
+    void refusedCopyDoesNotReplaceAStoppedOriginal() {
+        PeerReport copy = report(member("b", 7009), membership, 7);
+        responses.put(
+                copy.member().clusterAddress(),
+                copy.withStatus(copy.status().withCondition(NodeStatus.Condition.EXCLUDED, "")));
+        poller.poll();
+        assertThat(directory.member(other.id())).contains(other);
+    }
+
+    private void announceAfterRestart() {
+        run(other); // The peer is still starting.
+        poller.poll();
+        responses.put(other.clusterAddress(), report(other, membership, 7, List.of(self.withInstance("old"), other)));
+        poller.poll();
+        assertThat(poller.isAcceptedBy(other.id())).isFalse();
+    }
+
+    @Test
+    void actsAsAMemberOnlyAfterThePeerHasAcceptedIt() {
+        announceAfterRestart();
+        announcementResult.complete(self);
+        assertThat(poller.isAcceptedBy(other.id())).isTrue();
+    }
+
+    @Test
+    void reportsItsRefusal() {
+        announceAfterRestart();
+        announcementResult.completeExceptionally(new OperationException("a runs"));
+        assertThat(poller.refusal()).isCompletedWithValue("was refused as a copy: a runs");
+    }
+
+    @Test
+    void failedAnnouncementIsNoRefusal() {
+        announceAfterRestart();
+        announcementResult.completeExceptionally(new PeerException(PeerException.Reason.UNREACHABLE, "timed out"));
+        assertThat(poller.refusal()).isNotDone();
     }
 }

@@ -242,8 +242,8 @@ final class ModelNode {
                 : operator.peers.join(leader.get().clusterAddress(), request.asForwarded());
     }
 
-    void onAnnounced(Member member) {
-        running().membership.onAnnouncement(member);
+    CompletionStage<Member> onAnnounced(Member member) {
+        return running().poller.onAnnouncement(member);
     }
 
     /** Starts a new operator process. */

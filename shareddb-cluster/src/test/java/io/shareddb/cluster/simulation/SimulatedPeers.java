@@ -96,9 +96,6 @@ final class SimulatedPeers implements PeerClient {
 
     @Override
     public CompletionStage<Member> announce(PeerAddress address, Member member) {
-        return send(address, peer -> {
-            peer.onAnnounced(member);
-            return CompletableFuture.completedFuture(peer.member());
-        });
+        return send(address, peer -> peer.onAnnounced(member));
     }
 }

@@ -369,7 +369,7 @@ class RecoverCommandTest {
         }
 
         @Override
-        public void announce(Member member) {
+        public CompletionStage<Member> announce(Member member) {
             throw new UnsupportedOperationException();
         }
 

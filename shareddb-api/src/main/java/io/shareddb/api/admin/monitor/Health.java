@@ -51,9 +51,11 @@ public record Health(String level, String sentence, String advice) {
         if (leaderConditions.contains(Condition.INITIALIZING)) {
             remarks.add(Condition.INITIALIZING.text());
         }
-        if (leaderConditions.contains(Condition.ENGINE_WARNING)) {
-            nodes.stream().filter(NodeView::leads).forEach(node -> remarks.add(node.reason()));
-        }
+        nodes.stream()
+                .filter(node -> node.conditions().contains(Condition.WARNING))
+                .map(NodeView::reason)
+                .distinct()
+                .forEach(remarks::add);
         long healthy = nodes.stream().filter(NodeView::healthy).count();
         String sentence = healthy + " of " + nodes.size() + (nodes.size() == 1 ? " node" : " nodes") + " healthy";
         if (!writable) {

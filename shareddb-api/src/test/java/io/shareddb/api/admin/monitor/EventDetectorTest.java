@@ -179,4 +179,14 @@ class EventDetectorTest {
         assertThat(health.level()).isEqualTo("warn");
         assertThat(health.sentence()).endsWith(Condition.INITIALIZING.text());
     }
+
+    @Test
+    void healthShowsTheCommonWarningOfFollowersOnce() {
+        NodeStatus follower = status(NodeState.FOLLOWING).withWarning("upgrade");
+        FakeClusterState state = new FakeClusterState(true, follower, status(NodeState.LEADING), follower);
+        Health health = ClusterView.of(state, null, Map.of(), null, "1.0", false, Optional.empty())
+                .health();
+        assertThat(health.level()).isEqualTo("warn");
+        assertThat(health.sentence()).containsOnlyOnce("upgrade");
+    }
 }

@@ -199,6 +199,7 @@ public final class ClusterMember implements AutoCloseable {
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         logLock = new FileIdentity(layout.log().resolve("lock"));
         directory = new MemberDirectory(membership, self, store);
+        poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, idleDetector, this::onReport);
         NettyLogTransport.Settings network = network(port, membership, id, tls);
         NettyLogTransport transport = opened.register("transport", new NettyLogTransport(network, Optional.of(port)));
         tunnels = opened.register("tunnels", new MemberTunnels(port, network));
@@ -212,7 +213,11 @@ public final class ClusterMember implements AutoCloseable {
                 .filter(known -> known.kind() == NodeKind.WITNESS)
                 .isPresent());
         log = raft;
-        replacement = new LogReplacement(local, this::peers, peers::remove, this::stepDown, onFailure::accept);
+        // A copy with a damaged log must not request the removal of its original.
+        Supplier<List<PeerStatus>> accepting = () -> peers().stream()
+                .filter(peer -> poller.isAcceptedBy(peer.member().id()))
+                .toList();
+        replacement = new LogReplacement(local, accepting, peers::remove, this::stepDown, onFailure::accept);
         retiredLog = new RetiredLog(layout);
         LeadershipForwarder leadership = new LeadershipForwarder(local, replacement, onFailure);
         DurableFiles.createDirectories(layout.history());
@@ -227,7 +232,6 @@ public final class ClusterMember implements AutoCloseable {
                 .ifPresent(
                         replica -> tls.ifPresent(nodeTls -> EngineTunnel.serve(port, nodeTls, replica.tunnelTarget())));
         capabilities().checksummer().ifPresent(checksummer -> checksummer.addDdlListener(pendingDdlChecks::add));
-        poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, idleDetector, this::onReport);
         membershipManager = new MembershipManager(
                 self,
                 membership,
@@ -365,6 +369,7 @@ public final class ClusterMember implements AutoCloseable {
                 port.address(),
                 peer -> directory
                         .member(peer)
+                        .filter(member -> poller.isAcceptedBy(peer)) // A copy must send no entries or sessions.
                         .map(member -> InetSocketAddress.createUnresolved(member.host(), member.clusterPort())),
                 tls);
     }
@@ -691,6 +696,10 @@ public final class ClusterMember implements AutoCloseable {
         return membershipManager;
     }
 
+    public PeerStatusPoller poller() {
+        return poller;
+    }
+
     public MemberTunnels tunnels() {
         return tunnels;
     }
@@ -744,9 +753,7 @@ public final class ClusterMember implements AutoCloseable {
             current = current.withCondition(NodeStatus.Condition.NOT_VOTING, "");
         }
         String warning = current.writable() ? engine.map(EngineProcess::warning).orElse("") : "";
-        if (!warning.isEmpty()) {
-            current = current.withCondition(NodeStatus.Condition.ENGINE_WARNING, warning);
-        }
+        current = current.withWarning(warning).withWarning(poller.warning());
         NodeStatus withReason = storage.problem().map(current::withAddedReason).orElse(current);
         return replacement.status().map(withReason::withAddedReason).orElse(withReason);
     }

@@ -19,6 +19,7 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.recovery.ReplicaPromotion;
+import io.shareddb.cluster.repair.RestartRequiredException;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
@@ -282,7 +283,8 @@ public final class NodeRuntime implements AutoCloseable {
                 ports.advertisedClient(),
                 ports.advertisedCluster(),
                 ports.admin(),
-                kind);
+                kind,
+                UUID.randomUUID().toString());
     }
 
     private InetSocketAddress address(int port) {
@@ -422,11 +424,21 @@ public final class NodeRuntime implements AutoCloseable {
             joined.role().addListener(management.monitor().roleListener());
             joined.addPeerListener(management.monitor()::onPeerReport);
             joined.addPeerListener(promoter::onPeerReport);
+            joined.poller().refusal().thenAccept(this::stopAsCopy);
             joined.start();
         } catch (InterruptedException e) {
             log.debug("{} was closed before it became a member", config.nodeName());
         } catch (IOException | RuntimeException e) {
             failure.complete(e);
+        }
+    }
+
+    /** The refusal is permanent, because the copy would otherwise take over at the original's next restart. */
+    private void stopAsCopy(String reason) {
+        try {
+            local.markRemoved(reason);
+        } finally {
+            failure.complete(new RestartRequiredException(self.id() + " " + reason));
         }
     }
 
@@ -507,7 +519,7 @@ public final class NodeRuntime implements AutoCloseable {
                         ? null
                         : bootstrapEngine.probeResult().orElse(null),
                 config.cluster().adopt(),
-                status(),
+                local.removalReason().isPresent() ? status().withCondition(Condition.EXCLUDED, "") : status(),
                 member.get()
                         .flatMap(joined -> joined.membershipManager().members())
                         .orElse(null),

@@ -122,13 +122,15 @@ record PeerHandler(
     }
 
     @Override
-    public void announce(Member announced) {
+    public CompletionStage<Member> announce(Member announced) {
         Optional<ClusterMember> joined = member.get();
         if (joined.isPresent()) {
-            joined.get().membershipManager().onAnnouncement(announced);
-        } else if (announcedPeers.size() < MAX_ANNOUNCED_PEERS) {
+            return joined.get().poller().onAnnouncement(announced);
+        }
+        if (announcedPeers.size() < MAX_ANNOUNCED_PEERS) {
             announcedPeers.add(announced.clusterAddress());
         }
+        return CompletableFuture.completedFuture(announced);
     }
 
     @Override
