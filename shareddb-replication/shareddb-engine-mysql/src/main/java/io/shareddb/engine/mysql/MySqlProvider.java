@@ -5,12 +5,14 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.external.ExternalEngine;
 import io.shareddb.engine.mysql.external.ExternalEngineConfig;
 import io.shareddb.engine.mysql.external.ExternalEngineConfig.OperatorPasswordFile;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
@@ -102,6 +104,16 @@ public final class MySqlProvider implements EngineProvider {
     }
 
     @Override
+    public String vulnerability(String version) {
+        // The advisory lists the affected releases, and ends with the series 13.0.
+        return EngineBug.PASSWORD_REMOVAL.affects(version)
+                        && !EngineVersion.parse(version).isNewerSeriesThan(new EngineVersion(13, 0, 0))
+                ? "on " + version + ", any account can remove another's password: upgrade the engine ("
+                        + EngineBug.PASSWORD_REMOVAL.describe() + ")"
+                : "";
+    }
+
+    @Override
     public ExternalServer external(ExternalServer.Claim claim) {
         return new Server(new ExternalEngineConfig(
                 claim.address().host(),
@@ -148,6 +160,11 @@ public final class MySqlProvider implements EngineProvider {
         @Override
         public Path server() {
             return binaries.server();
+        }
+
+        @Override
+        public Optional<String> exposureRisk(EngineConfig config) {
+            return binaries.exposureRisk(config.cache());
         }
 
         @Override

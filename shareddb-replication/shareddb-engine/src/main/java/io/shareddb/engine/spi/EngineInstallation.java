@@ -76,6 +76,11 @@ public interface EngineInstallation {
     /** Returns the server's executable file. */
     Path server();
 
+    /** Describes the flaw and the remedy if this is a packaged engine that should serve only loopback. Blocks. */
+    default Optional<String> exposureRisk(EngineConfig config) {
+        return Optional.empty();
+    }
+
     /** Creates a managed engine without starting it. */
     EngineProcess manage(EngineConfig config, Resources resources);
 

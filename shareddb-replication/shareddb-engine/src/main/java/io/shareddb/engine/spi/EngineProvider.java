@@ -146,6 +146,11 @@ public interface EngineProvider {
      */
     EngineInstallation locate(EngineConfig config);
 
+    /** Describes the known security flaw of the engine that reports {@code version}, or returns an empty string. */
+    default String vulnerability(String version) {
+        return "";
+    }
+
     /** Returns a handle for an external engine, without connecting to it. */
     ExternalServer external(ExternalServer.Claim claim);
 

@@ -319,6 +319,11 @@ public enum Setting {
             "",
             "The mariadbd, mysqld, postgres or mongod program for managed and scratch engines. The default is"
                     + " the family's packaged engine, or an installed engine if there is none."),
+    EXPOSE_PACKAGED_ENGINE(
+            Group.ENGINE,
+            "false",
+            "Whether the packaged MariaDB may run with a BIND_ADDRESS other than loopback, although any of its"
+                    + " accounts can remove the password of another."),
     ENGINE_OPTIONS(
             Group.ENGINE,
             "",

@@ -5,6 +5,7 @@ import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RebuildPoint;
@@ -16,6 +17,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.NoEngineException;
 import io.shareddb.engine.PreviousOwner;
 import io.shareddb.engine.check.AppliedDdl;
 import io.shareddb.engine.spi.EngineInstallation;
@@ -28,6 +30,7 @@ import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.internal.AccessConfig.TlsConfig;
 import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.Ports;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.tls.CertificateFiles;
 import io.shareddb.node.tls.ServerCertificate;
@@ -36,7 +39,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +63,8 @@ public final class NodeEngineFactory {
     private final NodeLayout layout;
     private final EngineProvider provider;
     private @Nullable EngineInstallation installation; // Guarded by this.
+    private volatile boolean confinedToLoopback;
+    private final Map<String, String> warningsByVersion = new ConcurrentHashMap<>();
 
     public NodeEngineFactory(NodeConfig config, NodeLayout layout) {
         this.config = config;
@@ -70,6 +77,23 @@ public final class NodeEngineFactory {
         if (config.engine().external().isEmpty()) {
             var unused = installation();
         }
+    }
+
+    /**
+     * Describes the engine's security flaw, or returns an empty string, and logs each flaw once. A packaged engine on
+     * loopback needs no warning, unless one of the {@code members} could forward remote sessions. Thread-safe.
+     */
+    public String securityWarning(String version, List<Member> members) {
+        if (confinedToLoopback && members.stream().map(Member::host).allMatch(Ports::isLoopback)) {
+            return "";
+        }
+        return warningsByVersion.computeIfAbsent(version, unused -> {
+            String warning = provider.vulnerability(version);
+            if (!warning.isEmpty()) {
+                log.warn("{} is vulnerable: {}", config.nodeName(), warning);
+            }
+            return warning;
+        });
     }
 
     /** Starts probing the engine. The result matters only to a node that has not accepted a cluster plan yet. */
@@ -262,7 +286,16 @@ public final class NodeEngineFactory {
     /** Locates the engine program and caches the result, because locating it runs the program. Thread-safe. */
     private synchronized EngineInstallation installation() {
         if (installation == null) {
-            installation = provider.locate(config.engine());
+            EngineInstallation found = provider.locate(config.engine());
+            Optional<String> risk = found.exposureRisk(config.engine());
+            if (risk.isPresent()
+                    && !config.ports().isLoopback()
+                    && !config.ports().exposePackagedEngine()) {
+                throw new NoEngineException("BIND_ADDRESS: " + config.ports().bindAddress() + " (expected: loopback)\n"
+                        + risk.get() + "\nTo accept the risk instead, set EXPOSE_PACKAGED_ENGINE=true.");
+            }
+            confinedToLoopback = risk.isPresent() && config.ports().isLoopback();
+            installation = found;
         }
         return installation;
     }

@@ -495,6 +495,10 @@ public final class NodeRuntime implements AutoCloseable {
                     && view.fence().selection().isEmpty()) {
                 current = current.withCondition(Condition.RESTORING, "");
             }
+            if (current.engine() != null) {
+                String version = current.engine().version();
+                current = current.withWarning(engineFactory.securityWarning(version, member.members()));
+            }
             return addLoginProblem(current);
         }
         Throwable cause = failure.getNow(null);

@@ -6,13 +6,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The publicly reported engine bugs that Shared DB works around. {@code docs/reference/engines.md} lists them too. */
+/** The publicly reported engine bugs that affect Shared DB. {@code docs/reference/engines.md} lists them too. */
 public enum EngineBug {
     /**
      * The applier searches the index with the best statistics. If the table's first index is unique, it then accepts
      * the first match without a comparison.
      */
     WRONG_ROW("MDEV-38731", "10.6.26", "10.11.17", "11.4.11", "11.8.7"),
+    /** An account without privileges can remove the password of any other account (CVE-2026-97380). */
+    PASSWORD_REMOVAL("MDEV-40470", "10.6.28", "10.11.19", "11.4.13", "11.8.9", "12.3.3", "13.0.2"),
     /** Crash recovery leaves an XA transaction prepared, whether or not the binlog commits it. */
     XA_RECOVERY("MDEV-21469"),
     /** The binlog has the deletion of a row that a cascade of the same statement has already deleted. */

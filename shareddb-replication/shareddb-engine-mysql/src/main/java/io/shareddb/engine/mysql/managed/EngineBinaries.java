@@ -7,6 +7,7 @@ import io.shareddb.engine.NoEngineException;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.Platform;
+import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
@@ -156,6 +157,17 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
         return EngineFiles.call(
                 "cannot run " + server + " --version",
                 () -> ChildProcess.readOutput(server.toString(), "--no-defaults", "--version"));
+    }
+
+    /** Describes the flaw and the remedy if this engine is vulnerable and was unpacked into {@code cache}. */
+    public Optional<String> exposureRisk(Path cache) {
+        if (!server.startsWith(cache.toAbsolutePath()) || !EngineBug.PASSWORD_REMOVAL.affects(describe())) {
+            return Optional.empty();
+        }
+        return Optional.of("On the packaged " + describe() + ", any account can remove another's password ("
+                + EngineBug.PASSWORD_REMOVAL.describe() + ").\nInstall a current MariaDB:\n"
+                + EngineFinder.ofThisMachine().installCommand()
+                + "\nThen set ENGINE_BINARY to its mariadbd. Existing data needs " + version.series() + " or newer.");
     }
 
     /** Returns the product and version as they are reported to other nodes. */

@@ -91,13 +91,14 @@ record EngineFinder(Platform platform, boolean glibc) {
             }
         }
         lines.add("Install MariaDB 10.6 or newer, or MySQL 8.0.26 or newer:");
-        lines.add(platform.installCommand(
-                "mariadb@11.4",
-                "apt-get install mariadb-server-core",
-                "dnf install mariadb-server",
-                "apk add mariadb"));
+        lines.add(installCommand());
         lines.add("If the engine is elsewhere, set ENGINE_BINARY or --engine-binary to its mariadbd or mysqld.");
         throw new NoEngineException(String.join("\n", lines));
+    }
+
+    String installCommand() {
+        return platform.installCommand(
+                "mariadb@11.4", "apt-get install mariadb-server-core", "dnf install mariadb-server", "apk add mariadb");
     }
 
     private static boolean isSupported(EngineBinaries engine) {

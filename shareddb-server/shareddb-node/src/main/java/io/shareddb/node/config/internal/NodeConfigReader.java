@@ -143,7 +143,8 @@ final class NodeConfigReader {
                 advertisedClientPort,
                 clusterPort,
                 reader.advertisedClusterPort(),
-                adminPort);
+                adminPort,
+                reader.flag(Setting.EXPOSE_PACKAGED_ENGINE));
     }
 
     private static ClusterConfig cluster(SettingReader reader) {

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  * @param cluster the port for other nodes
  * @param advertisedCluster the port at which other nodes reach the cluster port
  * @param admin the port of the web UI and the management API
+ * @param exposePackagedEngine whether a vulnerable packaged engine may serve other machines
  */
 public record Ports(
         String bindAddress,
@@ -20,11 +21,16 @@ public record Ports(
         int advertisedClient,
         int cluster,
         int advertisedCluster,
-        int admin) {
+        int admin,
+        boolean exposePackagedEngine) {
     private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.]+|::1|localhost");
 
     /** Returns whether only this machine can reach the ports. */
     public boolean isLoopback() {
-        return LOOPBACK.matcher(bindAddress).matches();
+        return isLoopback(bindAddress);
+    }
+
+    public static boolean isLoopback(String host) {
+        return LOOPBACK.matcher(host).matches();
     }
 }

@@ -36,7 +36,7 @@ class NodeConfigTest {
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "other", "PEERS", "db1:7071, db2,[::1]:9"),
                 Map.of());
 
-        assertThat(config.ports()).isEqualTo(new Ports("127.0.0.1", "127.0.0.1", 3307, 3307, 7071, 7071, 8008));
+        assertThat(config.ports()).isEqualTo(new Ports("127.0.0.1", "127.0.0.1", 3307, 3307, 7071, 7071, 8008, false));
         assertThat(config.cluster().size()).isEqualTo(3);
         assertThat(config.cluster().peers())
                 .containsExactly(new PeerAddress("db1", 7071), new PeerAddress("db2", 7071), new PeerAddress("::1", 9));
@@ -173,7 +173,7 @@ class NodeConfigTest {
         assertThat(flux)
                 .isEqualTo(new DiscoveryConfig.Flux(
                         new FluxApplication("shop", URI.create("http://127.0.0.1:16127/")), 33950));
-        assertThat(config.ports()).isEqualTo(new Ports("0.0.0.0", "203.0.113.7", 3307, 3307, 7071, 33950, 8008));
+        assertThat(config.ports()).isEqualTo(new Ports("0.0.0.0", "203.0.113.7", 3307, 3307, 7071, 33950, 8008, false));
         Map<String, String> withDiscovery =
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "DISCOVERY", "flux:shop:7100");
         assertThat(NodeConfig.read(withDiscovery, Map.of())
@@ -226,7 +226,7 @@ class NodeConfigTest {
                 "tcp://10.96.0.7:3306");
 
         assertThat(NodeConfig.read(environment, Map.of()).ports())
-                .isEqualTo(new Ports("127.0.0.1", "127.0.0.1", 3307, 3307, 7071, 7071, 8008));
+                .isEqualTo(new Ports("127.0.0.1", "127.0.0.1", 3307, 3307, 7071, 7071, 8008, false));
     }
 
     @Test
