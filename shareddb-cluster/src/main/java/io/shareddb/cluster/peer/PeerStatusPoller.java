@@ -102,6 +102,10 @@ public final class PeerStatusPoller implements AutoCloseable {
             addresses.add(member.clusterAddress());
             anyUnreachable |= !isReachable(member.id());
         }
+        if (anyUnreachable) { // An outdated log may not list the only peer that can update it.
+            awaitedPeers.forEach(
+                    id -> directory.member(id).map(Member::clusterAddress).ifPresent(addresses::add));
+        }
         addresses.forEach(this::requestReport); // The log waits for these answers, and the discovery may block.
         if (anyUnreachable) {
             discovery.addresses().stream().filter(addresses::add).forEach(this::requestReport);
@@ -219,7 +223,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         boolean silent = poll != null && !poll.reachable() && !poll.problem().equals(NOT_POLLED);
         return directory
                 .member(claimant.id())
-                .filter(known -> !known.equals(claimant))
+                .filter(known -> !known.equals(claimant) && directory.members().contains(known))
                 .filter(known -> !silent || known.clusterAddress().equals(claimant.clusterAddress()));
     }
 

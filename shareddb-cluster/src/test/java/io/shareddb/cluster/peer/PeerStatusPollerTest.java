@@ -334,4 +334,14 @@ class PeerStatusPollerTest {
         announcementResult.completeExceptionally(new PeerException(PeerException.Reason.UNREACHABLE, "timed out"));
         assertThat(poller.refusal()).isNotDone();
     }
+
+    @Test
+    void seeksAcceptanceByAPeerThatItsLogDoesNotListYet() {
+        Member lost = member("c", 7003);
+        directory.addJoining(lost);
+        directory.applyMembership(Members.ofVoters(List.of(self.id(), lost.id())));
+        responses.put(other.clusterAddress(), report(other, membership, 7, List.of(self, other)));
+        poller.poll();
+        assertThat(poller.isAcceptedBy(other.id())).isTrue();
+    }
 }
