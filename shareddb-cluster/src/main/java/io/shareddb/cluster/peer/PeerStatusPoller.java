@@ -204,7 +204,8 @@ public final class PeerStatusPoller implements AutoCloseable {
     /** Claims this node's ID from a member whose report lists another address or instance. */
     private void announceIfOutdated(PeerAddress address, PeerReport report) {
         Member self = self();
-        if (report.members().stream().anyMatch(member -> member.id().equals(selfId) && !member.equals(self))) {
+        if (!refusal.isDone()
+                && report.members().stream().anyMatch(member -> member.id().equals(selfId) && !member.equals(self))) {
             client.announce(address, self).whenComplete((holder, failure) -> {
                 if (self.equals(holder)) {
                     awaitedPeers.remove(report.member().id());

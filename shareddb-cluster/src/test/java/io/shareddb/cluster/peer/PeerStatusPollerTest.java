@@ -326,6 +326,10 @@ class PeerStatusPollerTest {
         announceAfterRestart();
         announcementResult.completeExceptionally(new OperationException("a runs"));
         assertThat(poller.refusal()).isCompletedWithValue("was refused as a copy: a runs");
+        announced.clear();
+        poller.poll();
+        assertThat(announced).isEmpty();
+        assertThat(poller.isAcceptedBy(other.id())).isFalse();
     }
 
     @Test
