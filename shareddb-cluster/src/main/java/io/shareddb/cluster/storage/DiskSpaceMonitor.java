@@ -74,7 +74,9 @@ final class DiskSpaceMonitor {
         }
     }
 
-    private DiskLevel levelFor(DiskLevel before, long freeBytes) {
+    boolean isLogDiskLow() { return level != DiskLevel.OK && levelFor(level, disk.logFreeBytes()) != DiskLevel.OK; }
+
+private DiskLevel levelFor(DiskLevel before, long freeBytes) {
         if (freeBytes < limits.refuseBytes() * (before == DiskLevel.REFUSE ? HYSTERESIS_FACTOR : 1)) {
             return DiskLevel.REFUSE;
         }

@@ -26,4 +26,7 @@ public interface NodeDisk {
      * @throws IOException if the state cannot be determined
      */
     State poll() throws IOException;
+
+/** Returns the free space beside the log, which may have a disk of its own, or 0 if it is unknown. */
+default long logFreeBytes() { return 0; }
 }

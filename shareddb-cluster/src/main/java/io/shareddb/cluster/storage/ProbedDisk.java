@@ -1,5 +1,9 @@
 package io.shareddb.cluster.storage;
 
+import java.util.Comparator;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
@@ -21,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Monitors the file system of a directory by writing and syncing one line every second, or less often on an idle node.
+ * Monitors the file systems of a node by writing and syncing one line every second, or less often on an idle node.
  * This detects a failing device or a read-only file system early. The probe runs on its own thread, because a write may
  * block indefinitely.
  */
@@ -40,11 +44,9 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
     /** With less free space, a copy-on-write file system may refuse even to overwrite a file. */
     private static final long MIN_USABLE_BYTES = 16 << 20;
 
-    private final Path directory;
-    private final Path file;
-    private final Runnable beforeProbe;
+    private final List<Path> files;
+private final Runnable beforeProbe;
     private final ScheduledExecutorService prober;
-    private volatile @Nullable FileStore store; // Cached, because the lookup is far slower than a query.
     private volatile long probeStartNanos; // The start time of the current probe.
     private volatile boolean writing;
     private long probeCount; // Probe thread only.
@@ -54,16 +56,14 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
     /**
      * Starts probing.
      *
-     * @param directory an existing directory
-     * @param file a file in {@code directory} that is reserved for the probe
+     * @param files a reserved file in an existing directory of each file system, first in that of the log
      * @param threadName the name of the probe thread
      * @param beforeProbe runs on the probe thread before each write and may block on the disk
      */
-    public ProbedDisk(Path directory, Path file, String threadName, IdleDetector idleDetector, Runnable beforeProbe) {
+    public ProbedDisk(List<Path> files, String threadName, IdleDetector idleDetector, Runnable beforeProbe) {
         this.beforeProbe = beforeProbe;
-        this.directory = directory;
-        this.file = file;
-        this.prober = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(threadName));
+        this.files = List.copyOf(files);
+this.prober = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(threadName));
         RepeatedTask.schedule(prober, idleDetector, PROBE_INTERVAL, "probe the disk", this::probe);
     }
 
@@ -73,13 +73,11 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         beforeProbe.run();
         boolean overwritten = false;
         try {
-            write(file);
-            overwritten = true;
-            if (full || probeCount++ % PROBES_PER_NEW_FILE == 0) {
-                Path newFile = file.resolveSibling(file.getFileName() + ".new");
-                write(newFile);
-                Files.delete(newFile);
-            }
+            for (Path file : files) { write(file); }
+overwritten = true;
+if (full || probeCount++ % PROBES_PER_NEW_FILE == 0) { for (Path file : files) {
+Path newFile = file.resolveSibling(file.getFileName() + ".new");
+write(newFile); Files.delete(newFile); } }
             failure = null;
             full = false;
         } catch (IOException e) {
@@ -103,25 +101,23 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
      * locale. A disk that still overwrites a file but creates none has reached a quota, or lacks inodes or blocks.
      */
     private boolean isFull(IOException failure, boolean overwritten) {
-        try {
-            return !(failure instanceof AccessDeniedException)
-                    && (overwritten || Files.getFileStore(directory).getUsableSpace() < MIN_USABLE_BYTES);
-        } catch (IOException e) {
-            return false;
-        }
+        File disk = fullestDirectory();
+return !(failure instanceof AccessDeniedException) && (overwritten || (disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_USABLE_BYTES));
     }
 
     @Override
     public State poll() throws IOException {
-        FileStore fileStore = store;
-        if (fileStore == null) {
-            fileStore = Files.getFileStore(directory);
-            store = fileStore;
-        }
-        return new State(full ? 0 : fileStore.getUsableSpace(), fileStore.getTotalSpace(), failure());
+        File disk = fullestDirectory();
+if (disk.getTotalSpace() == 0) { throw new IOException("the size of " + disk + " is unknown"); }
+        return new State(full ? 0 : disk.getUsableSpace(), disk.getTotalSpace(), failure());
     }
 
-    private Optional<String> failure() {
+    @Override
+public long logFreeBytes() { return full ? 0 : files.get(0).resolveSibling("").toFile().getUsableSpace(); }
+
+private File fullestDirectory() { return files.stream().map(file -> file.resolveSibling("").toFile()).min(Comparator.comparingLong(File::getUsableSpace)).orElseThrow(); }
+
+private Optional<String> failure() {
         long startNanos = probeStartNanos;
         if (writing && System.nanoTime() - startNanos > WRITE_TIMEOUT.toNanos()) {
             return Optional.of(

@@ -225,7 +225,7 @@ public final class StorageManager {
         }
         long lastExpiredIndex =
                 history.indexBefore(clock.millis() - limits.logAge().toMillis());
-        long dropIndex = lastIndexToDrop(segments, lastExpiredIndex, diskMonitor.level() != DiskLevel.OK);
+        long dropIndex = lastIndexToDrop(segments, lastExpiredIndex, diskMonitor.isLogDiskLow());
         long releasableSeq = releasableSeq(status);
         if (dropIndex > 0 && releasableSeq > 0) {
             history.release(releasableSeq, dropIndex);

@@ -2,6 +2,7 @@ package io.shareddb.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.shareddb.log.io.IdleDetector;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ class ProbedDiskTest {
     void reportsFailureUntilProbeFileIsWritable() throws Exception {
         Path file = directory.resolve("probe");
         Files.createDirectory(file);
-        try (ProbedDisk disk = new ProbedDisk(directory, file, "disk", new IdleDetector(), () -> {})) {
+        try (ProbedDisk disk = new ProbedDisk(List.of(directory.resolve("intact"), file), "disk", new IdleDetector(), () -> {})) {
             awaitFailure(disk, true);
             assertThat(disk.poll().failure())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("probe"));
@@ -45,7 +46,7 @@ class ProbedDiskTest {
     @Test
     void existingDirectoryReportsNoFailure() throws Exception {
         try (ProbedDisk disk =
-                new ProbedDisk(directory, directory.resolve("probe"), "disk", new IdleDetector(), () -> {})) {
+                new ProbedDisk(List.of(directory.resolve("probe")), "disk", new IdleDetector(), () -> {})) {
             assertThat(disk.poll().failure()).isEqualTo(Optional.empty());
         }
     }

@@ -209,7 +209,7 @@ final class UpCommand implements Callable<Integer> {
 
     /** Says what the nodes will rebuild, or fails before any of them starts. */
     private static void announceRebuild(ClusterPlan plan, NodeConfig node, Terminal terminal) {
-        if (Files.exists(new NodeLayout(node.dataDirectory()).log())) {
+        if (new NodeLayout(node.dataDirectory()).hasLog()) {
             terminal.print("REBUILD_FROM has no effect, because " + plan.directory() + " already holds a cluster.");
             return;
         }

@@ -54,7 +54,7 @@ class EngineFamilySelectionTest {
         FormatFile.claim(node, "mysql");
         assertThat(Preflight.selectFamily(cluster, "postgresql").name()).isEqualTo("postgresql");
         FormatFile.claim(node, "postgresql");
-        Files.createDirectory(node.log());
+        Files.createFile(Files.createDirectory(node.log()).resolve("term"));
 
         assertThat(Preflight.selectFamily(cluster, "").name()).isEqualTo("postgresql");
         assertThat(NodeConfig.read(
@@ -75,7 +75,7 @@ class EngineFamilySelectionTest {
         NodeLayout node = createNode();
         String[] nameAndContent = marker.split("=", -1);
         Files.writeString(node.directory().resolve(nameAndContent[0]), nameAndContent[1]);
-        Files.createDirectory(node.log());
+        Files.createFile(Files.createDirectory(node.log()).resolve("term"));
         List<String> before = listFiles(node);
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "secret"),

@@ -1,5 +1,6 @@
 package io.shareddb.engine.managed;
 
+import io.shareddb.log.io.Volumes;
 import io.shareddb.engine.EngineException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,13 +30,13 @@ public final class EngineResources {
     }
 
     /** Returns whether an engine's files in {@code directory} have space to grow. */
-    public static boolean hasDiskSpace(Path directory) {
-        try {
-            return Files.getFileStore(directory).getUsableSpace() >= MIN_FREE_BYTES;
-        } catch (IOException e) {
-            return false; // A disk that cannot report its free space counts as full.
-        }
-    }
+    public static boolean hasDiskSpace(Path directory) { return freeBytes(directory) >= MIN_FREE_BYTES; }
+
+/** Returns the free space for {@code directory} or for its data, whichever is less, or 0 if it is unknown. */
+public static long freeBytes(Path directory) {
+Path dataDisk = Volumes.resolve(directory, "data").resolveSibling("");
+return Math.min(directory.toFile().getUsableSpace(), dataDisk.toFile().getUsableSpace());
+}
 
     /** Returns a loopback port that is free now, for a temporary engine. */
     public static int freePort() throws IOException {

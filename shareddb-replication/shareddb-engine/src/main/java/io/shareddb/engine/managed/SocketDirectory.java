@@ -1,5 +1,6 @@
 package io.shareddb.engine.managed;
 
+import io.shareddb.log.io.Volumes;
 import io.shareddb.log.io.Folders;
 import io.shareddb.log.io.Sha256;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public final class SocketDirectory {
     public static Path choose(Path home, int maxNameBytes) {
         String name = "shareddb-" + Sha256.hex(home.toString()).substring(0, 16);
         return Stream.of(
-                        home.resolve("run"),
+                        Volumes.resolve(home, "run"),
                         Path.of(System.getProperty("java.io.tmpdir"), name).toAbsolutePath())
                 .filter(path -> PLAIN_PATH.matcher(path.toString()).matches())
                 .filter(path -> path.toString().length() + maxNameBytes < MAX_SOCKET_PATH_BYTES)

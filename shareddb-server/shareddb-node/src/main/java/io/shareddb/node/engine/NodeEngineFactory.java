@@ -105,28 +105,30 @@ public final class NodeEngineFactory {
             Membership membership, LocalNode local, StateStore store, Consumer<String> statusListener)
             throws IOException, InterruptedException {
         RebuildPoint point = membership.rebuild();
+Path staging = layout.data().resolveSibling("rebuilding");
         if (point == null
                 || local.hasCreatedLog()
                 || membership.member(local.id()).isEmpty()
                 || !(installation().rebuildsEveryNode() || local.id().equals(membership.adopted()))
                 || Files.exists(layout.data())) {
             Folders.delete(layout.rebuild());
+Folders.delete(staging);
             return;
         }
         RebuildSource source = config.rebuild()
                 .map(config::open)
                 .orElseThrow(() -> new IOException("this node has not finished its rebuild, so it needs REBUILD_FROM"));
-        Path work = layout.scratch().resolve("rebuild");
+        Path work = staging.resolve("engine");
         EngineInstallation.Resources resources = new EngineInstallation.Resources(
                 work,
-                Files.createDirectories(layout.files()).toAbsolutePath(),
+                DurableFiles.createDirectories(layout.files()).toAbsolutePath(),
                 EnginePort.select(config, layout),
                 account(),
                 Optional.empty(),
                 new EngineOwner(membership.clusterId(), local.id().value()),
                 List.of());
         new Rebuild(source, point, layout.rebuild(), statusListener).run(seed -> {
-            provider.deleteScratchLeftovers(layout.scratch());
+            provider.deleteScratchLeftovers(staging);
             Files.createDirectories(work);
             installation()
                     .rebuild(
@@ -136,7 +138,7 @@ public final class NodeEngineFactory {
             statusListener.accept("rebuilding: syncing the files");
             Folders.forceRecursively(work.resolve("data"));
             Folders.replace(layout.data(), work.resolve("data"));
-            Folders.delete(work);
+            Folders.delete(staging);
         });
         log.info("{} has rebuilt transaction {} of the cluster {}", config.nodeName(), point.seq(), point.cluster());
     }
@@ -236,7 +238,7 @@ public final class NodeEngineFactory {
         EngineInstallation program = installation();
         int port = EnginePort.select(config, layout);
         Optional<EngineInstallation.Certificate> certificate = certificate();
-        Path sqlFiles = Files.createDirectories(layout.files()).toAbsolutePath();
+        Path sqlFiles = DurableFiles.createDirectories(layout.files()).toAbsolutePath();
         return program.manage(
                 config.engine(),
                 new EngineInstallation.Resources(

@@ -24,7 +24,7 @@ public final class FormatFile {
      */
     public static Optional<EngineProvider> read(NodeLayout layout) throws IOException {
         if (!Files.exists(layout.format())) {
-            if (Files.exists(layout.log()) || Files.exists(layout.identity())) {
+            if (layout.hasLog() || Files.exists(layout.identity())) {
                 throw unsupported(layout, "missing");
             }
             return Optional.empty();
@@ -57,7 +57,7 @@ public final class FormatFile {
         if (previous.equals(family)) {
             return;
         }
-        if (Files.exists(layout.log())) {
+        if (layout.hasLog()) {
             throw new IOException("ENGINE_FAMILY: " + family + " (expected: " + previous
                     + ", the family of the data in " + layout.directory() + "; another family needs a new DATA_DIR)");
         }

@@ -1,5 +1,10 @@
 package io.shareddb.node.layout;
 
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.stream.Stream;
+import java.util.List;
+import io.shareddb.log.io.Volumes;
 import java.nio.file.Path;
 
 /**
@@ -37,16 +42,43 @@ import java.nio.file.Path;
  * @param directory the data directory, which only this node uses
  */
 public record NodeLayout(Path directory) {
+private static final String LOG_FILES = "lock|term";
+
+/** Sets up the folders that are {@link Volumes}. The caller must hold the lock of the directory. */
+public void prepareVolumes() throws IOException {
+for (String name : List.of("data", "log", "history", "scratch", "rebuild", "run")) {
+Path folder = directory.resolve(name);
+// An administrator may have moved the files to another disk. Only this node's own files may be replaced later.
+boolean ownsFiles = switch (name) {
+case "data" -> holds(folder, "ibdata1|PG_VERSION|WiredTiger");
+case "log" -> holds(folder, LOG_FILES);
+case "history" -> holds(folder, "\\d+\\.index|origins");
+default -> false;
+};
+if (ownsFiles && Files.notExists(identity()) && Volumes.isVolume(folder)) {
+throw new IOException(folder + " is a mount point or a link with another server's files (expected: empty)");
+}
+Volumes.prepare(folder, ownsFiles);
+}
+}
+
+/** Returns whether the node has created a log. The folder alone may be an empty mount point. */
+public boolean hasLog() { return holds(log(), LOG_FILES); }
+
+private static boolean holds(Path folder, String pattern) {
+return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).anyMatch(name -> name.matches(pattern));
+}
+
     public Path data() {
-        return directory.resolve("data");
+        return Volumes.resolve(directory, "data");
     }
 
     public Path log() {
-        return directory.resolve("log");
+        return Volumes.resolve(directory, "log");
     }
 
     public Path history() {
-        return directory.resolve("history");
+        return Volumes.resolve(directory, "history");
     }
 
     public Path files() {
@@ -58,15 +90,15 @@ public record NodeLayout(Path directory) {
     }
 
     public Path scratch() {
-        return directory.resolve("scratch");
+        return Volumes.resolve(directory, "scratch");
     }
 
     public Path rebuild() {
-        return directory.resolve("rebuild");
+        return Volumes.resolve(directory, "rebuild");
     }
 
     public Path retiredLog() {
-        return directory.resolve("former");
+        return log().resolveSibling("former");
     }
 
     public Path format() {
@@ -117,9 +149,8 @@ public record NodeLayout(Path directory) {
         return directory.resolve("password.answer");
     }
 
-    public Path diskProbe() {
-        return directory.resolve("disk.probe");
-    }
+    /** Returns a file on each disk that commits need, first on that of the log. */
+public List<Path> diskProbes() { return Stream.of(log(), data(), history(), identity()).map(path -> path.resolveSibling("disk.probe")).distinct().toList(); }
 
     public Path events() {
         return directory.resolve("events.jsonl");

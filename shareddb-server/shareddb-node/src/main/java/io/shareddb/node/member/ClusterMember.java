@@ -297,8 +297,7 @@ public final class ClusterMember implements AutoCloseable {
         disk = opened.register(
                 "disk",
                 new ProbedDisk(
-                        layout.directory(),
-                        layout.diskProbe(),
+                        layout.diskProbes(),
                         config.nodeName() + "-disk",
                         idleDetector,
                         () -> checkFiles(layout)));

@@ -1,5 +1,6 @@
 package io.shareddb.node.member;
 
+import java.util.List;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.layout.NodeLayout;
@@ -26,14 +27,11 @@ public record RetiredLog(NodeLayout layout) {
      * @param owner the ID of the node or cluster to which the log belonged
      */
     public void moveAside(String owner) throws IOException {
-        Path retiredDirectory = layout.retiredLog().resolve(owner);
-        if (!Files.exists(retiredDirectory)) {
-            delete();
-            DurableFiles.createDirectories(retiredDirectory);
-        }
-        for (Path directory : new Path[] {layout.log(), layout.history()}) {
-            Path target = retiredDirectory.resolve(directory.getFileName());
-            if (!Files.exists(directory)) {
+        if (!Files.exists(layout.retiredLog().resolve(owner))) { delete(); }
+for (Path directory : List.of(layout.log(), layout.history())) {
+Path retiredDirectory = DurableFiles.createDirectories(retiredBeside(directory).resolve(owner));
+Path target = retiredDirectory.resolve(directory.getFileName());
+if (!Files.exists(directory)) {
                 continue;
             }
             if (Files.exists(target)) {
@@ -51,7 +49,10 @@ public record RetiredLog(NodeLayout layout) {
             try (Stream<Path> retiredLogs = Files.list(layout.retiredLog())) {
                 logger.info("deleted the former Raft logs {}", retiredLogs.toList());
             }
-            Folders.delete(layout.retiredLog());
+            Folders.delete(retiredBeside(layout.history()));
+Folders.delete(layout.retiredLog());
         }
     }
+
+private Path retiredBeside(Path directory) { return directory.resolveSibling(layout.retiredLog().getFileName()); }
 }

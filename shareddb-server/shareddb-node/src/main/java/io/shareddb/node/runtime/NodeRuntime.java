@@ -134,6 +134,7 @@ public final class NodeRuntime implements AutoCloseable {
         closer.register("lock", PidFile.acquire(layout.operatorPid()));
         try {
             FormatFile.claim(layout, initialConfig.engine().family());
+layout.prepareVolumes();
             store = new FileStateStore(layout.directory());
             settings = new RuntimeSettings(initialConfig, store);
             config = settings.current();

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mongodb.managed;
 
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
@@ -250,7 +251,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
 
     @Override
     public boolean hasDiskSpace() {
-        return home.directory().toFile().getUsableSpace() >= MIN_FREE_BYTES;
+        return EngineResources.freeBytes(home.directory()) >= MIN_FREE_BYTES;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mongodb.process;
 
+import io.shareddb.log.io.Volumes;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
@@ -54,7 +55,7 @@ public final class Mongod {
      */
     public record Home(MongodProgram program, Path directory, int port, KeyFile keys, int cacheMegabytes) {
         public Path data() {
-            return directory.resolve("data");
+            return Volumes.resolve(directory, "data");
         }
 
         public Path log() {

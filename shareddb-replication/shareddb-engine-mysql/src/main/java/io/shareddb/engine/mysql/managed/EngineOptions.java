@@ -52,7 +52,7 @@ final class EngineOptions {
                 "--binlog-checksum=CRC32",
                 "--binlog-row-event-max-size=65536", // each event is sent separately to a semi-synchronous replica
                 "--max-binlog-size="
-                        + binlogMebibytes(config.directory().toFile().getTotalSpace()) + "M",
+                        + binlogMebibytes(data.toFile().getTotalSpace()) + "M",
                 "--binlog-expire-logs-seconds=3600", // the Raft log keeps the history, not the binlog
                 "--log-bin-trust-function-creators=1",
                 "--event-scheduler=OFF",

@@ -101,7 +101,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         this.program = EngineProgram.of(config.binaries().product());
         this.flavor = program.flavor();
         this.committedPosition = () -> flavor.parsePosition("");
-        this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
+        this.data = new ManagedData(config.data(), config.cache(), config.binaries());
         this.powerLoss =
                 new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.marker());
         this.snapshots = new ManagedFileSnapshots(config, data.path(), flavor, this::access, this::replaceData);

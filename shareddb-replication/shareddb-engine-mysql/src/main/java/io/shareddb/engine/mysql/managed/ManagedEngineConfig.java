@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.managed;
 
+import io.shareddb.log.io.Volumes;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
@@ -78,4 +79,6 @@ public record ManagedEngineConfig(
                 stallTimeout,
                 extraOptions);
     }
+
+Path data() { return Volumes.resolve(directory, "data"); }
 }

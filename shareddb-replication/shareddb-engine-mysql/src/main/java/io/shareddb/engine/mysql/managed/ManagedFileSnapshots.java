@@ -69,9 +69,9 @@ final class ManagedFileSnapshots implements FileSnapshots {
             Supplier<EngineAccess> access,
             Consumer<Path> install) {
         this.config = config;
-        this.outgoing = config.directory().resolve("outgoing");
-        this.incoming = config.directory().resolve("incoming");
-        this.recovery = config.directory().resolve("outgoing.engine");
+        this.outgoing = data.resolveSibling("outgoing");
+        this.incoming = data.resolveSibling("incoming");
+        this.recovery = data.resolveSibling("outgoing.engine");
         this.data = data;
         this.flavor = flavor;
         this.version = config.binaries().version().toString();

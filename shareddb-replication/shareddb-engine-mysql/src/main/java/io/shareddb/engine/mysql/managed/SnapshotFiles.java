@@ -60,7 +60,7 @@ public final class SnapshotFiles {
             throw new EngineException("the backup comes from " + header.family() + " " + header.engineVersion()
                     + " (expected: " + own.series() + ")");
         }
-        ManagedData data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
+        ManagedData data = new ManagedData(config.data(), config.cache(), config.binaries());
         ManagedData.createDirectory(data.path());
         reader.readFiles(data.path(), header, bytes -> {});
         data.markAccountsCreated();
@@ -83,7 +83,7 @@ public final class SnapshotFiles {
      */
     static EnginePosition recover(Path copy, EnginePosition reached, ManagedEngineConfig config)
             throws IOException, InterruptedException {
-        ManagedData data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
+        ManagedData data = new ManagedData(config.data(), config.cache(), config.binaries());
         ManagedData.createDirectory(config.directory());
         data.replaceWith(copy);
         try (ManagedEngine engine = new ManagedEngine(config)) {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 /** The directory in which the next data directory is built. Incomplete files therefore never start. Methods block. */
 record Staging(ServerHome home) {
     Path path() {
-        return home.directory().resolve("incoming");
+        return home.data().resolveSibling("incoming");
     }
 
     /** Returns the directory after emptying it. */
@@ -33,6 +33,6 @@ record Staging(ServerHome home) {
     }
 
     private Path complete() {
-        return home.directory().resolve("incoming.complete");
+        return home.data().resolveSibling("incoming.complete");
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.engine.postgresql.process;
 
+import io.shareddb.log.io.Volumes;
 import io.shareddb.engine.managed.SocketDirectory;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.log.io.Folders;
@@ -26,7 +27,7 @@ public record ServerHome(Programs programs, Path directory) {
     }
 
     public Path data() {
-        return directory.resolve("data");
+        return Volumes.resolve(directory, "data");
     }
 
     public Path log() {

@@ -73,7 +73,7 @@ public record NodeConfig(
      * @throws RebuildException if the archive cannot be read
      */
     public Optional<String> familyToRebuild(Consumer<String> status) {
-        return rebuild.filter(from -> Files.notExists(new NodeLayout(dataDirectory).log()))
+        return rebuild.filter(from -> !new NodeLayout(dataDirectory).hasLog())
                 .map(from -> open(from).family(status))
                 .flatMap(name -> EngineProvider.all().stream()
                         .filter(provider -> provider.families().stream()

@@ -1,5 +1,7 @@
 package io.shareddb.node.config.internal;
 
+import java.util.stream.Stream;
+import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.node.config.Setting;
 import java.nio.file.Path;
@@ -13,7 +15,9 @@ final class StorageConfigReader {
     private StorageConfigReader() {}
 
     static StorageLimits read(SettingReader reader, Path dataDirectory) {
-        return read(reader, diskBytes(dataDirectory));
+        NodeLayout layout = new NodeLayout(dataDirectory);
+Stream<Path> folders = Stream.of(dataDirectory, layout.data(), layout.log(), layout.history());
+return read(reader, folders.mapToLong(StorageConfigReader::diskBytes).min().orElseThrow());
     }
 
     /**
