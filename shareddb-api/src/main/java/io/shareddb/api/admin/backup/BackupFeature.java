@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.backup.archive.KnownTarget;
 import io.shareddb.api.admin.backup.archive.ArchiveHost;
 import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
@@ -80,7 +81,8 @@ public final class BackupFeature implements AutoCloseable {
             cache.evictExpired();
             scheduler.tick(Instant.now(), archive.flatMap(ContinuousArchive::protection));
         });
-        archive.ifPresent(this::startArchive);
+        RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "record the target", () -> archiveStatus().filter(status -> status.toSeq() != null).ifPresent(status -> new KnownTarget(status.target()).write(host.store())));
+archive.ifPresent(this::startArchive);
     }
 
     private void startArchive(ContinuousArchive started) {
@@ -190,7 +192,10 @@ public final class BackupFeature implements AutoCloseable {
         }
 
         @Override
-        public Membership membership() {
+        public Optional<String> knownTarget() { return KnownTarget.read(host.store()); }
+
+@Override
+public Membership membership() {
             return host.membership();
         }
 

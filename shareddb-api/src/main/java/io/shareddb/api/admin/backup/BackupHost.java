@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.cluster.member.StateStore;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.cluster.member.Membership;
@@ -35,6 +36,8 @@ public interface BackupHost {
     long reserveBytes();
 
     LogHistory history();
+
+StateStore store();
 
     /** Asks the leader for its last committed transaction. Blocks, and returns 0 if no leader responds. */
     long fetchLeaderSeq();

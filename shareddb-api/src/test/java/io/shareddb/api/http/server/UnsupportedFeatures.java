@@ -118,7 +118,10 @@ final class UnsupportedFeatures implements AutoCloseable {
         }
 
         @Override
-        public String defaultDatabase() {
+        public FileStateStore store() { return new FileStateStore(scratchDirectory); }
+
+@Override
+public String defaultDatabase() {
             return "";
         }
 

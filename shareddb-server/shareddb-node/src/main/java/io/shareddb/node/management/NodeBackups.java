@@ -1,5 +1,7 @@
 package io.shareddb.node.management;
 
+import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.cluster.member.StateStore;
 import io.shareddb.api.admin.backup.BackupHost;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineException;
@@ -27,7 +29,10 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     }
 
     @Override
-    public String defaultDatabase() {
+    public StateStore store() { return new FileStateStore(node.layout().directory()); }
+
+@Override
+public String defaultDatabase() {
         return node.config().access().initialDatabase().orElse("");
     }
 

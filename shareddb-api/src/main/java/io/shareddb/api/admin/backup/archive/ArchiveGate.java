@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup.archive;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Owner;
 import io.shareddb.api.admin.backup.store.ObjectStore;
@@ -42,7 +43,7 @@ final class ArchiveGate {
     /** The reason for a refusal. Each text follows the name of the target. */
     enum Reason {
         EMPTY("has no archive yet; the leader starts it, and all nodes must see the same target"),
-        VANISHED("has lost its archive; mount it again, or restart all nodes to start a new archive there"),
+        VANISHED("has lost its archive; mount it again, or create a file named new-archive there to start a new one"),
         OTHER_CLUSTER("holds the archive of another cluster, %s; give this cluster its own BACKUP_TARGET, or rebuild"
                 + " that cluster with REBUILD_FROM"),
         OTHER_HISTORY("has transactions that this cluster lacks, as after a return to old disks; rebuild from it, or"
@@ -84,7 +85,7 @@ final class ArchiveGate {
     Permit open() throws IOException, InterruptedException {
         List<Integer> generations = store.generations();
         if (generations.isEmpty()) {
-            throw new RefusedException(everOpened ? Reason.VANISHED : Reason.EMPTY, objects.name(), 0, "");
+            throw new RefusedException(hasVanished() ? Reason.VANISHED : Reason.EMPTY, objects.name(), 0, "");
         }
         int generation = generations.get(0);
         Optional<Head> head = store.findHead(generation);
@@ -106,7 +107,14 @@ final class ArchiveGate {
         return new Permit(generation, owner, head, last);
     }
 
-    /** Acts as {@link #open}, but gives the leader time to start the archive, and a follower time to catch up. */
+    /** Tells an empty mount point from a new target. */
+private boolean hasVanished() throws IOException {
+AtomicBoolean expected = new AtomicBoolean(everOpened || host.knownTarget().equals(Optional.of(objects.name())));
+if (expected.get()) { objects.list("", "new-archive", permission -> expected.set(false)); }
+return expected.get();
+}
+
+/** Acts as {@link #open}, but gives the leader time to start the archive, and a follower time to catch up. */
     Permit await() throws IOException {
         try {
             for (int attempt = 1; attempt < ATTEMPTS; attempt++) {

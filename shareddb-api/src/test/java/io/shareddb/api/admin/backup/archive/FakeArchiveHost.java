@@ -31,7 +31,8 @@ final class FakeArchiveHost implements ArchiveHost {
 
     BackupCodec codec = TestCodecs.of("");
     Membership membership;
-    boolean leader = true;
+    Optional<String> knownTarget = Optional.empty();
+boolean leader = true;
     boolean backupRunning;
     boolean readyForBackup = true;
     boolean captureFails;
@@ -136,7 +137,10 @@ final class FakeArchiveHost implements ArchiveHost {
     }
 
     @Override
-    public Membership membership() {
+    public Optional<String> knownTarget() { return knownTarget; }
+
+@Override
+public Membership membership() {
         return membership;
     }
 
