@@ -157,7 +157,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
             throw new RecoveryException(reason);
         });
         if (chosen && fork.lastSeq() != null) { // A running node numbers only the transactions known to be committed.
-            fork = new RecoveryPlan.Fork(last, replica.lastSeq(), replica.lastCommitMillis());
+            fork = replica.fork();
         }
         return new Recovery(List.of(replica), plan.withFork(fork), false);
     }

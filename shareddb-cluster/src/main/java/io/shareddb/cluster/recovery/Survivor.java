@@ -77,6 +77,10 @@ public final class Survivor implements AutoCloseable {
         }
     }
 
+    public StateStore store() {
+        return store;
+    }
+
     public NodeId id() {
         return log.self();
     }
@@ -116,8 +120,9 @@ public final class Survivor implements AutoCloseable {
         return history.seq();
     }
 
-    long lastCommitMillis() {
-        return history.timestampMillis();
+    /** Returns the end of the log, including the transactions that are not known to be committed. */
+    public RecoveryPlan.Fork fork() {
+        return new RecoveryPlan.Fork(lastPosition(), lastSeq(), history.timestampMillis());
     }
 
     /** Returns the sequence number of the last transaction that the node's files show to be committed. */

@@ -74,9 +74,11 @@ final class DiskSpaceMonitor {
         }
     }
 
-    boolean isLogDiskLow() { return level != DiskLevel.OK && levelFor(level, disk.logFreeBytes()) != DiskLevel.OK; }
+    boolean isLogDiskLow() {
+        return level != DiskLevel.OK && levelFor(level, disk.logFreeBytes()) != DiskLevel.OK;
+    }
 
-private DiskLevel levelFor(DiskLevel before, long freeBytes) {
+    private DiskLevel levelFor(DiskLevel before, long freeBytes) {
         if (freeBytes < limits.refuseBytes() * (before == DiskLevel.REFUSE ? HYSTERESIS_FACTOR : 1)) {
             return DiskLevel.REFUSE;
         }

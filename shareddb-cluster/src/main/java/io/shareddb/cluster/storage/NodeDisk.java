@@ -27,6 +27,8 @@ public interface NodeDisk {
      */
     State poll() throws IOException;
 
-/** Returns the free space beside the log, which may have a disk of its own, or 0 if it is unknown. */
-default long logFreeBytes() { return 0; }
+    /** Returns the free space beside the log, which may have a disk of its own, or 0 if it is unknown. */
+    default long logFreeBytes() {
+        return 0;
+    }
 }

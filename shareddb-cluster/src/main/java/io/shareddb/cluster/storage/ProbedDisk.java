@@ -1,23 +1,21 @@
 package io.shareddb.cluster.storage;
 
-import java.util.Comparator;
-import java.io.File;
-import java.util.ArrayList;
-import java.util.List;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -45,7 +43,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
     private static final long MIN_USABLE_BYTES = 16 << 20;
 
     private final List<Path> files;
-private final Runnable beforeProbe;
+    private final Runnable beforeProbe;
     private final ScheduledExecutorService prober;
     private volatile long probeStartNanos; // The start time of the current probe.
     private volatile boolean writing;
@@ -63,7 +61,7 @@ private final Runnable beforeProbe;
     public ProbedDisk(List<Path> files, String threadName, IdleDetector idleDetector, Runnable beforeProbe) {
         this.beforeProbe = beforeProbe;
         this.files = List.copyOf(files);
-this.prober = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(threadName));
+        this.prober = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(threadName));
         RepeatedTask.schedule(prober, idleDetector, PROBE_INTERVAL, "probe the disk", this::probe);
     }
 
@@ -73,11 +71,17 @@ this.prober = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(t
         beforeProbe.run();
         boolean overwritten = false;
         try {
-            for (Path file : files) { write(file); }
-overwritten = true;
-if (full || probeCount++ % PROBES_PER_NEW_FILE == 0) { for (Path file : files) {
-Path newFile = file.resolveSibling(file.getFileName() + ".new");
-write(newFile); Files.delete(newFile); } }
+            for (Path file : files) {
+                write(file);
+            }
+            overwritten = true;
+            if (full || probeCount++ % PROBES_PER_NEW_FILE == 0) {
+                for (Path file : files) {
+                    Path newFile = file.resolveSibling(file.getFileName() + ".new");
+                    write(newFile);
+                    Files.delete(newFile);
+                }
+            }
             failure = null;
             full = false;
         } catch (IOException e) {
@@ -102,22 +106,32 @@ write(newFile); Files.delete(newFile); } }
      */
     private boolean isFull(IOException failure, boolean overwritten) {
         File disk = fullestDirectory();
-return !(failure instanceof AccessDeniedException) && (overwritten || (disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_USABLE_BYTES));
+        return !(failure instanceof AccessDeniedException)
+                && (overwritten || (disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_USABLE_BYTES));
     }
 
     @Override
     public State poll() throws IOException {
         File disk = fullestDirectory();
-if (disk.getTotalSpace() == 0) { throw new IOException("the size of " + disk + " is unknown"); }
+        if (disk.getTotalSpace() == 0) {
+            throw new IOException("the size of " + disk + " is unknown");
+        }
         return new State(full ? 0 : disk.getUsableSpace(), disk.getTotalSpace(), failure());
     }
 
     @Override
-public long logFreeBytes() { return full ? 0 : files.get(0).resolveSibling("").toFile().getUsableSpace(); }
+    public long logFreeBytes() {
+        return full ? 0 : files.get(0).resolveSibling("").toFile().getUsableSpace();
+    }
 
-private File fullestDirectory() { return files.stream().map(file -> file.resolveSibling("").toFile()).min(Comparator.comparingLong(File::getUsableSpace)).orElseThrow(); }
+    private File fullestDirectory() {
+        return files.stream()
+                .map(file -> file.resolveSibling("").toFile())
+                .min(Comparator.comparingLong(File::getUsableSpace))
+                .orElseThrow();
+    }
 
-private Optional<String> failure() {
+    private Optional<String> failure() {
         long startNanos = probeStartNanos;
         if (writing && System.nanoTime() - startNanos > WRITE_TIMEOUT.toNanos()) {
             return Optional.of(

@@ -2,12 +2,12 @@ package io.shareddb.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.shareddb.log.io.IdleDetector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +24,8 @@ class ProbedDiskTest {
     void reportsFailureUntilProbeFileIsWritable() throws Exception {
         Path file = directory.resolve("probe");
         Files.createDirectory(file);
-        try (ProbedDisk disk = new ProbedDisk(List.of(directory.resolve("intact"), file), "disk", new IdleDetector(), () -> {})) {
+        try (ProbedDisk disk =
+                new ProbedDisk(List.of(directory.resolve("intact"), file), "disk", new IdleDetector(), () -> {})) {
             awaitFailure(disk, true);
             assertThat(disk.poll().failure())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("probe"));

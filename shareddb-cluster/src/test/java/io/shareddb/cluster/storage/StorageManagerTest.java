@@ -103,6 +103,27 @@ class StorageManagerTest {
     }
 
     @Test
+    void keepsTheLogWhenOnlyAnotherDiskIsFull() {
+        NodeDisk disks = new NodeDisk() {
+            @Override
+            public State poll() {
+                return new State(0, GIGABYTE);
+            }
+
+            @Override
+            public long logFreeBytes() {
+                return 100 * GIGABYTE;
+            }
+        };
+        StorageLimits limits = new StorageLimits(50 * GIGABYTE, Duration.ofDays(9), 2 * GIGABYTE, GIGABYTE);
+        StorageManager storage = new StorageManager(
+                "db1", disks, limits, history, () -> localStatus, () -> peers, () -> Instant.ofEpochMilli(nowMillis));
+        storage.poll();
+        assertThat(storage.writeRefusal()).isPresent();
+        assertThat(history.segments).hasSize(10);
+    }
+
+    @Test
     void dropsExpiredSegments() {
         StorageManager storage = storage(50, Duration.ofMillis(10L * HOUR_MILLIS)); // 600 entries
         storage.poll();

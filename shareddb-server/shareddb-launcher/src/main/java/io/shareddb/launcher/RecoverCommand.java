@@ -1,5 +1,7 @@
 package io.shareddb.launcher;
 
+import io.shareddb.api.admin.backup.archive.RecoveryCheck;
+import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
@@ -19,6 +21,7 @@ import io.shareddb.launcher.terminal.TextTable;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.position.PositionCodec;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
@@ -87,6 +90,9 @@ final class RecoverCommand implements Callable<Integer> {
                             + " See docs/how-to/recover-from-halted-followers.md.")
     private boolean discardUnapplied;
 
+    @Option(names = "--ignore-archive", description = "Give up any newer commits that BACKUP_TARGET has.")
+    private boolean ignoreArchive;
+
     @Spec
     private CommandSpec spec;
 
@@ -98,10 +104,13 @@ final class RecoverCommand implements Callable<Integer> {
         flags.putIfAbsent(Setting.CLUSTER_SIZE, "1"); // This makes PEERS optional; the members are already known.
         flags.putIfAbsent(Setting.LOG_LEVEL, "ERROR");
         RemainingNodes otherNodes;
+        RecoveryCheck archive = new RecoveryCheck(Optional.empty(), new BackupCodec("", ""), families());
         List<Path> dataDirectories = new ArrayList<>(directories);
         try {
             NodeConfig config = readConfig(System.getenv(), flags, directories);
             LoggingSetup.apply(config.logging());
+            archive = new RecoveryCheck(
+                    config.backups().target(), config.backups().codec(), families());
             otherNodes = RemainingNodes.of(config);
             if (dataDirectories.isEmpty()) {
                 dataDirectories.add(config.dataDirectory());
@@ -117,7 +126,7 @@ final class RecoverCommand implements Callable<Integer> {
             for (Path dataDirectory : dataDirectories) {
                 locked.add(dataDirectory);
             }
-            return recover(locked.survivors, remaining);
+            return recover(locked.survivors, remaining, archive);
         } catch (RecoveryException | StateException e) {
             throw new CommandException(ExitCodes.REFUSED, e);
         } catch (DirectoryInUseException e) {
@@ -128,7 +137,13 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private int recover(List<Survivor> survivors, RemainingNodes remaining) throws IOException {
+    private static List<? extends PositionCodec> families() {
+        return EngineProvider.all().stream()
+                .flatMap(provider -> provider.families().stream())
+                .toList();
+    }
+
+    private int recover(List<Survivor> survivors, RemainingNodes remaining, RecoveryCheck archive) throws IOException {
         Terminal terminal = Terminal.of(spec);
         remaining.probeAll(survivors);
         Report report = new Report(survivors, remaining);
@@ -144,6 +159,13 @@ final class RecoverCommand implements Callable<Integer> {
         } else {
             remaining.checkNoneIsAhead(recovery.chosen());
             terminal.print(report.describePlan(recovery));
+            if (!ignoreArchive && !discardUnapplied) {
+                Survivor chosen = recovery.chosen();
+                archive.findObstacle(recovery.plan().former(), chosen.fork(), chosen.store())
+                        .ifPresent(obstacle -> {
+                            throw new RecoveryException(obstacle + " Nothing was changed.");
+                        });
+            }
             Optional<String> uncertainty = withoutAsking ? Optional.empty() : remaining.describeUncertainty();
             if (!confirmed) {
                 terminal.print(
@@ -247,9 +269,7 @@ final class RecoverCommand implements Callable<Integer> {
                     new FileStateStore(layout.directory()),
                     layout.log(),
                     layout.history(),
-                    EngineProvider.all().stream()
-                            .flatMap(provider -> provider.families().stream())
-                            .toList());
+                    families());
             openResources.push(survivor::close);
             survivors.add(survivor);
         }

@@ -207,6 +207,21 @@ class RecoverCommandTest {
     }
 
     @Test
+    void archiveThatCannotBeReadNeedsAnExplicitChoice() throws IOException {
+        createSurvivor(CLOSED_PORT);
+        writeUpCredentials(SECRET);
+
+        Outcome refused = recover("--yes", "--backup-target", "/absent");
+
+        assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCodes.REFUSED);
+        assertThat(refused.err()).contains("/absent", "--ignore-archive");
+        assertThat(isUnchanged()).isTrue();
+        assertThat(recover("--yes", "--backup-target", "/absent", "--ignore-archive")
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
     void withoutAskingOptionSkipsThePeerCheck() throws IOException {
         createSurvivor(CLOSED_PORT);
 

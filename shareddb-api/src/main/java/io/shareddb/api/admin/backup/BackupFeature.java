@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.backup.archive.KnownTarget;
 import io.shareddb.api.admin.backup.archive.ArchiveHost;
 import io.shareddb.api.admin.backup.archive.ContinuousArchive;
+import io.shareddb.api.admin.backup.archive.KnownTarget;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
@@ -81,8 +81,11 @@ public final class BackupFeature implements AutoCloseable {
             cache.evictExpired();
             scheduler.tick(Instant.now(), archive.flatMap(ContinuousArchive::protection));
         });
-        RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "record the target", () -> archiveStatus().filter(status -> status.toSeq() != null).ifPresent(status -> new KnownTarget(status.target()).write(host.store())));
-archive.ifPresent(this::startArchive);
+        RepeatedTask.schedule(
+                executor, monitor.idleDetector(), TICK_INTERVAL, "record the target", () -> archiveStatus()
+                        .filter(status -> status.toSeq() != null)
+                        .ifPresent(status -> new KnownTarget(status.target()).write(host.store())));
+        archive.ifPresent(this::startArchive);
     }
 
     private void startArchive(ContinuousArchive started) {
@@ -192,10 +195,12 @@ archive.ifPresent(this::startArchive);
         }
 
         @Override
-        public Optional<String> knownTarget() { return KnownTarget.read(host.store()); }
+        public Optional<String> knownTarget() {
+            return KnownTarget.read(host.store());
+        }
 
-@Override
-public Membership membership() {
+        @Override
+        public Membership membership() {
             return host.membership();
         }
 

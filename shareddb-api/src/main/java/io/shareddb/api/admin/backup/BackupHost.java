@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.cluster.member.StateStore;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.StateStore;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
@@ -37,7 +37,7 @@ public interface BackupHost {
 
     LogHistory history();
 
-StateStore store();
+    StateStore store();
 
     /** Asks the leader for its last committed transaction. Blocks, and returns 0 if no leader responds. */
     long fetchLeaderSeq();

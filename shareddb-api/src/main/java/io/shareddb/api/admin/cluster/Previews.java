@@ -201,7 +201,7 @@ public final class Previews {
     }
 
     /** Previews a promotion. A node that is left out may have more commits, so only {@code force} allows that. */
-    public static Preview promote(ReplicaPromotion promotion, boolean force) {
+    public static Preview promote(ReplicaPromotion promotion, boolean force, Optional<String> archiveObstacle) {
         long lastCommitMillis = Objects.requireNonNull(promotion.plan().fork()).lastCommitMillis();
         Preview.Builder preview = new Preview.Builder()
                 .ok("These replicas restart and become the only voters: " + String.join(", ", promotion.promoted())
@@ -211,6 +211,7 @@ public final class Previews {
                                 ? ""
                                 : " They have at least those up to " + Instant.ofEpochMilli(lastCommitMillis) + "."))
                 .warn("If the former voters are running out of reach, two clusters accept writes.");
+        archiveObstacle.ifPresent(preview::error);
         promotion.leftOut().forEach((name, reason) -> {
             String text = name + " is left out, because " + reason + ".";
             if (force) {

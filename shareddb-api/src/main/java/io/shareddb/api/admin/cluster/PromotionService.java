@@ -14,6 +14,9 @@ public interface PromotionService {
      */
     ReplicaPromotion plan();
 
+    /** Returns why the plan may lose archived commits, if it may. Blocks while it reads the backup target. */
+    Optional<String> checkArchive(RecoveryPlan plan);
+
     /** Hands the plan to its chosen node. The stage completes when that node begins its restart. */
     CompletionStage<RecoveryPlan> start(RecoveryPlan plan);
 

@@ -120,7 +120,10 @@ public final class ClusterEndpoints implements EndpointGroup {
         Preview preview;
         try {
             ReplicaPromotion promotion = service.promotions().plan();
-            preview = Previews.promote(promotion, request.flag("force"));
+            Optional<String> archiveObstacle = request.flag("ignoreArchive")
+                    ? Optional.empty()
+                    : service.promotions().checkArchive(promotion.plan());
+            preview = Previews.promote(promotion, request.flag("force"), archiveObstacle);
             if (preview.allowed() && !request.dryRun()) {
                 Futures.await(service.promotions().start(promotion.plan()));
             }

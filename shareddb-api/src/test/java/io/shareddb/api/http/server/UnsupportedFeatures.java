@@ -118,10 +118,12 @@ final class UnsupportedFeatures implements AutoCloseable {
         }
 
         @Override
-        public FileStateStore store() { return new FileStateStore(scratchDirectory); }
+        public FileStateStore store() {
+            return new FileStateStore(scratchDirectory);
+        }
 
-@Override
-public String defaultDatabase() {
+        @Override
+        public String defaultDatabase() {
             return "";
         }
 

@@ -1,12 +1,11 @@
 package io.shareddb.engine.managed;
 
-import io.shareddb.log.io.Volumes;
 import io.shareddb.engine.EngineException;
+import io.shareddb.log.io.Volumes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -30,13 +29,15 @@ public final class EngineResources {
     }
 
     /** Returns whether an engine's files in {@code directory} have space to grow. */
-    public static boolean hasDiskSpace(Path directory) { return freeBytes(directory) >= MIN_FREE_BYTES; }
+    public static boolean hasDiskSpace(Path directory) {
+        return freeBytes(directory) >= MIN_FREE_BYTES;
+    }
 
-/** Returns the free space for {@code directory} or for its data, whichever is less, or 0 if it is unknown. */
-public static long freeBytes(Path directory) {
-Path dataDisk = Volumes.resolve(directory, "data").resolveSibling("");
-return Math.min(directory.toFile().getUsableSpace(), dataDisk.toFile().getUsableSpace());
-}
+    /** Returns the free space for {@code directory} or for its data, whichever is less, or 0 if it is unknown. */
+    public static long freeBytes(Path directory) {
+        Path dataDisk = Volumes.resolve(directory, "data").resolveSibling("");
+        return Math.min(directory.toFile().getUsableSpace(), dataDisk.toFile().getUsableSpace());
+    }
 
     /** Returns a loopback port that is free now, for a temporary engine. */
     public static int freePort() throws IOException {

@@ -1,8 +1,8 @@
 package io.shareddb.engine.managed;
 
-import io.shareddb.log.io.Volumes;
 import io.shareddb.log.io.Folders;
 import io.shareddb.log.io.Sha256;
+import io.shareddb.log.io.Volumes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

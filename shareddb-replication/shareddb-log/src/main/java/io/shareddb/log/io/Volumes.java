@@ -40,8 +40,8 @@ public final class Volumes {
             Path content = staging.resolve(folder.getFileName());
             if (ownsFiles || Files.exists(content)) {
                 DurableFiles.createDirectories(content);
-                try (DirectoryStream<Path> entries =
-                        Files.newDirectoryStream(folder, path -> !path.equals(staging) && !path.endsWith("lost+found"))) {
+                try (DirectoryStream<Path> entries = Files.newDirectoryStream(
+                        folder, path -> !path.equals(staging) && !path.endsWith("lost+found"))) {
                     for (Path entry : entries) {
                         Files.move(entry, content.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
                     }
@@ -56,7 +56,7 @@ public final class Volumes {
     }
 
     /** Examines an existing folder. Tries a rename, because a bind mount can have its parent's device number. */
-public static boolean isVolume(Path folder) throws IOException {
+    public static boolean isVolume(Path folder) throws IOException {
         Path probe = Files.write(folder.resolveSibling(".mount.probe"), new byte[0]);
         try {
             Files.delete(Files.move(probe, folder.resolve(probe.getFileName()), StandardCopyOption.ATOMIC_MOVE));

@@ -159,6 +159,9 @@ class RegionIT {
         void promote(TestNode entry) throws Exception {
             Instant start = Instant.now();
             Launcher.Outcome promotion = Launcher.run(entry, "cluster", "promote", "--yes");
+            if (promotion.output().contains("has newer commits")) { // The last upload can overtake the slow link.
+                promotion = Launcher.run(entry, "cluster", "promote", "--yes", "--ignore-archive");
+            }
             Duration duration = Duration.between(start, Instant.now());
 
             assertThat(promotion.exitCode()).as(promotion.output()).isZero();

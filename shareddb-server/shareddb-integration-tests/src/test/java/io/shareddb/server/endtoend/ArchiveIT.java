@@ -3,6 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
@@ -82,6 +83,48 @@ class ArchiveIT {
         damage(damaged);
         assertThat(refusal("1:" + seqs.get(1)))
                 .contains(damaged.getFileName() + " is damaged", "REBUILD_AT=1:" + seqs.get(0));
+    }
+
+    @Test
+    void replicaOnLinkedFoldersIsPromotedBehindTheArchiveOnlyByChoice() throws Exception {
+        try (TestCluster cluster = archivingCluster()
+                .nodes(2)
+                .mode(NodeMode.PROCESS)
+                .set(Setting.CLUSTER_SIZE, "1")
+                .build()) {
+            TestNode voter = cluster.node(0);
+            TestNode replica = cluster.node(1).set(Setting.NODE_KIND, "replica");
+            for (String name : List.of("data", "log", "history", "scratch", "dumps", "files", "tmp")) {
+                Files.createDirectories(directory.resolve(name + "/lost+found"));
+                Files.createSymbolicLink(
+                        Files.createDirectories(replica.directory()).resolve(name), directory.resolve(name));
+            }
+            cluster.startNodes();
+            cluster.awaitReady();
+            voter.execute("CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY)");
+            insertAndArchive(voter, 1);
+            Launcher.Outcome reseed = Launcher.run(voter, "node", "reseed", replica.name(), "--yes", "--wait");
+            assertThat(reseed.exitCode()).as(reseed.output()).isZero();
+            cluster.awaitApplied();
+            assertThat(replica.directory().resolve("data")).isSymbolicLink();
+            Poll.until(
+                    "the replica knows the target",
+                    BackupClient.TIMEOUT,
+                    () -> Files.exists(replica.directory().resolve("archive.json")));
+
+            replica.stop();
+            insertAndArchive(voter, 2);
+            voter.kill();
+            replica.start();
+            Poll.until("the archive prevents the promotion", BackupClient.TIMEOUT, () -> replica.send(
+                            "POST", "/v1/cluster/promotion?force=true", "")
+                    .body()
+                    .contains("has newer commits"));
+
+            Launcher.Outcome promotion = Launcher.run(replica, "cluster", "promote", "--yes", "--ignore-archive");
+            assertThat(promotion.exitCode()).as(promotion.output()).isZero();
+            assertThat(rows(cluster)).containsExactly("1");
+        }
     }
 
     @Test

@@ -30,6 +30,9 @@ final class PromoteCommand extends ApiCommand {
     @Option(names = "--force", description = "Leave out unavailable replicas, and nodes whose state is unknown.")
     private boolean force;
 
+    @Option(names = "--ignore-archive", description = "Give up any newer commits that BACKUP_TARGET has.")
+    private boolean ignoreArchive;
+
     @Option(names = "--dry-run", description = "Show the effect and any obstacles, but change nothing.")
     private boolean dryRun;
 
@@ -38,7 +41,9 @@ final class PromoteCommand extends ApiCommand {
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
-        ApiRequest request = ApiRequest.change("POST", PATH, null).withParameter("force", force);
+        ApiRequest request = ApiRequest.change("POST", PATH, null)
+                .withParameter("force", force)
+                .withParameter("ignoreArchive", ignoreArchive);
         if (dryRun || !yes) {
             JsonNode preview = cluster.call(request.withParameter("dryRun", true));
             if (dryRun || !preview.path("allowed").asBoolean()) {

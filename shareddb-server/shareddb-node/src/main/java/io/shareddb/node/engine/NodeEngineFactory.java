@@ -105,14 +105,14 @@ public final class NodeEngineFactory {
             Membership membership, LocalNode local, StateStore store, Consumer<String> statusListener)
             throws IOException, InterruptedException {
         RebuildPoint point = membership.rebuild();
-Path staging = layout.data().resolveSibling("rebuilding");
+        Path staging = layout.data().resolveSibling("rebuilding");
         if (point == null
                 || local.hasCreatedLog()
                 || membership.member(local.id()).isEmpty()
                 || !(installation().rebuildsEveryNode() || local.id().equals(membership.adopted()))
                 || Files.exists(layout.data())) {
             Folders.delete(layout.rebuild());
-Folders.delete(staging);
+            Folders.delete(staging);
             return;
         }
         RebuildSource source = config.rebuild()

@@ -1,11 +1,11 @@
 package io.shareddb.node.layout;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.List;
 import io.shareddb.log.io.Volumes;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The files of one node.
@@ -42,32 +42,37 @@ import java.nio.file.Path;
  * @param directory the data directory, which only this node uses
  */
 public record NodeLayout(Path directory) {
-private static final String LOG_FILES = "lock|term";
+    private static final String LOG_FILES = "lock|term";
 
-/** Sets up the folders that are {@link Volumes}. The caller must hold the lock of the directory. */
-public void prepareVolumes() throws IOException {
-for (String name : List.of("data", "log", "history", "scratch", "rebuild", "run")) {
-Path folder = directory.resolve(name);
-// An administrator may have moved the files to another disk. Only this node's own files may be replaced later.
-boolean ownsFiles = switch (name) {
-case "data" -> holds(folder, "ibdata1|PG_VERSION|WiredTiger");
-case "log" -> holds(folder, LOG_FILES);
-case "history" -> holds(folder, "\\d+\\.index|origins");
-default -> false;
-};
-if (ownsFiles && Files.notExists(identity()) && Volumes.isVolume(folder)) {
-throw new IOException(folder + " is a mount point or a link with another server's files (expected: empty)");
-}
-Volumes.prepare(folder, ownsFiles);
-}
-}
+    /** Sets up the folders that are {@link Volumes}. The caller must hold the lock of the directory. */
+    public void prepareVolumes() throws IOException {
+        for (String name : List.of("data", "log", "history", "scratch", "rebuild", "run")) {
+            Path folder = directory.resolve(name);
+            // An administrator may have moved the files to another disk. Only this node's own files may be replaced
+            // later.
+            boolean ownsFiles =
+                    switch (name) {
+                        case "data" -> holds(folder, "ibdata1|PG_VERSION|WiredTiger");
+                        case "log" -> holds(folder, LOG_FILES);
+                        case "history" -> holds(folder, "\\d+\\.index|origins");
+                        default -> false;
+                    };
+            if (ownsFiles && Files.notExists(identity()) && Volumes.isVolume(folder)) {
+                throw new IOException(
+                        folder + " is a mount point or a link with another server's files (expected: empty)");
+            }
+            Volumes.prepare(folder, ownsFiles);
+        }
+    }
 
-/** Returns whether the node has created a log. The folder alone may be an empty mount point. */
-public boolean hasLog() { return holds(log(), LOG_FILES); }
+    /** Returns whether the node has created a log. The folder alone may be an empty mount point. */
+    public boolean hasLog() {
+        return holds(log(), LOG_FILES);
+    }
 
-private static boolean holds(Path folder, String pattern) {
-return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).anyMatch(name -> name.matches(pattern));
-}
+    private static boolean holds(Path folder, String pattern) {
+        return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).anyMatch(name -> name.matches(pattern));
+    }
 
     public Path data() {
         return Volumes.resolve(directory, "data");
@@ -150,7 +155,12 @@ return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).anyMatch(na
     }
 
     /** Returns a file on each disk that commits need, first on that of the log. */
-public List<Path> diskProbes() { return Stream.of(log(), data(), history(), identity()).map(path -> path.resolveSibling("disk.probe")).distinct().toList(); }
+    public List<Path> diskProbes() {
+        return Stream.of(log(), data(), history(), identity())
+                .map(path -> path.resolveSibling("disk.probe"))
+                .distinct()
+                .toList();
+    }
 
     public Path events() {
         return directory.resolve("events.jsonl");

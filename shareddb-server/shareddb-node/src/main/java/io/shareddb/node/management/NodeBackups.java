@@ -1,9 +1,9 @@
 package io.shareddb.node.management;
 
-import io.shareddb.cluster.member.FileStateStore;
-import io.shareddb.cluster.member.StateStore;
 import io.shareddb.api.admin.backup.BackupHost;
+import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.StateStore;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
@@ -29,10 +29,12 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     }
 
     @Override
-    public StateStore store() { return new FileStateStore(node.layout().directory()); }
+    public StateStore store() {
+        return new FileStateStore(node.layout().directory());
+    }
 
-@Override
-public String defaultDatabase() {
+    @Override
+    public String defaultDatabase() {
         return node.config().access().initialDatabase().orElse("");
     }
 

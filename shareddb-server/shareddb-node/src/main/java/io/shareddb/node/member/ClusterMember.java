@@ -297,10 +297,7 @@ public final class ClusterMember implements AutoCloseable {
         disk = opened.register(
                 "disk",
                 new ProbedDisk(
-                        layout.diskProbes(),
-                        config.nodeName() + "-disk",
-                        idleDetector,
-                        () -> checkFiles(layout)));
+                        layout.diskProbes(), config.nodeName() + "-disk", idleDetector, () -> checkFiles(layout)));
         storage = new StorageManager(
                 config.nodeName(), disk, config.storage(), retention, status, poller::statuses, Clock.systemUTC());
     }

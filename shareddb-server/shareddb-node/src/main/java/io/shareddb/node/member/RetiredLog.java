@@ -1,12 +1,12 @@
 package io.shareddb.node.member;
 
-import java.util.List;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +27,14 @@ public record RetiredLog(NodeLayout layout) {
      * @param owner the ID of the node or cluster to which the log belonged
      */
     public void moveAside(String owner) throws IOException {
-        if (!Files.exists(layout.retiredLog().resolve(owner))) { delete(); }
-for (Path directory : List.of(layout.log(), layout.history())) {
-Path retiredDirectory = DurableFiles.createDirectories(retiredBeside(directory).resolve(owner));
-Path target = retiredDirectory.resolve(directory.getFileName());
-if (!Files.exists(directory)) {
+        if (!Files.exists(layout.retiredLog().resolve(owner))) {
+            delete();
+        }
+        for (Path directory : List.of(layout.log(), layout.history())) {
+            Path retiredDirectory =
+                    DurableFiles.createDirectories(retiredBeside(directory).resolve(owner));
+            Path target = retiredDirectory.resolve(directory.getFileName());
+            if (!Files.exists(directory)) {
                 continue;
             }
             if (Files.exists(target)) {
@@ -50,9 +53,11 @@ if (!Files.exists(directory)) {
                 logger.info("deleted the former Raft logs {}", retiredLogs.toList());
             }
             Folders.delete(retiredBeside(layout.history()));
-Folders.delete(layout.retiredLog());
+            Folders.delete(layout.retiredLog());
         }
     }
 
-private Path retiredBeside(Path directory) { return directory.resolveSibling(layout.retiredLog().getFileName()); }
+    private Path retiredBeside(Path directory) {
+        return directory.resolveSibling(layout.retiredLog().getFileName());
+    }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.node.runtime;
 
 import io.netty.util.NetUtil;
+import io.shareddb.api.admin.backup.archive.RecoveryCheck;
 import io.shareddb.api.http.HttpServer.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
 import io.shareddb.api.peer.ClusterService;
@@ -134,7 +135,7 @@ public final class NodeRuntime implements AutoCloseable {
         closer.register("lock", PidFile.acquire(layout.operatorPid()));
         try {
             FormatFile.claim(layout, initialConfig.engine().family());
-layout.prepareVolumes();
+            layout.prepareVolumes();
             store = new FileStateStore(layout.directory());
             settings = new RuntimeSettings(initialConfig, store);
             config = settings.current();
@@ -153,7 +154,11 @@ layout.prepareVolumes();
                 return all;
             };
             peerClient = closer.register("peer client", new HttpPeerClient(self.id(), trust.tls()));
-            promoter = new Promoter(local, store, member, peerClient, failure::complete);
+            RecoveryCheck archive = new RecoveryCheck(
+                    config.backups().target(),
+                    config.backups().codec(),
+                    config.engineProvider().families());
+            promoter = new Promoter(local, store, member, peerClient, archive, failure::complete);
             closer.register("promotion", () -> promoter.applyPending(layout, config.engineProvider()));
             engineFactory = new NodeEngineFactory(config, layout);
             engineProbe = closer.register(

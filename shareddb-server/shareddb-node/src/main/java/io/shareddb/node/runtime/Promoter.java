@@ -1,5 +1,6 @@
 package io.shareddb.node.runtime;
 
+import io.shareddb.api.admin.backup.archive.RecoveryCheck;
 import io.shareddb.api.admin.cluster.PromotionService;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.peer.HttpPeerClient;
@@ -60,6 +61,7 @@ final class Promoter implements PromotionService {
     private final StateStore store;
     private final CurrentMember member;
     private final HttpPeerClient peers;
+    private final RecoveryCheck archive;
     private final Consumer<RestartRequiredException> restart;
     private final Optional<RecoveryPlan> completed;
     private final AtomicReference<@Nullable RecoveryPlan> pending = new AtomicReference<>();
@@ -82,11 +84,13 @@ final class Promoter implements PromotionService {
             StateStore store,
             CurrentMember member,
             HttpPeerClient peers,
+            RecoveryCheck archive,
             Consumer<RestartRequiredException> restart) {
         this.local = local;
         this.store = store;
         this.member = member;
         this.peers = peers;
+        this.archive = archive;
         this.restart = restart;
         this.completed = RecoveryPlan.read(store)
                 .filter(plan -> plan.fork() != null && plan.successor().equals(clusterId()));
@@ -138,6 +142,11 @@ final class Promoter implements PromotionService {
                     + promotion.promoted());
         }
         return promotion;
+    }
+
+    @Override
+    public Optional<String> checkArchive(RecoveryPlan plan) {
+        return archive.findObstacle(plan.former(), Objects.requireNonNull(plan.fork()), store);
     }
 
     /** Returns why a member cannot take part. Throws if its answer forbids the whole promotion. */

@@ -35,6 +35,19 @@ class RetiredLogTest {
         assertThat(newer).hasContent("new commits");
     }
 
+    @Test
+    void retiredFilesStayOnTheirDisk(@TempDir Path disk) throws IOException {
+        Files.createSymbolicLink(layout.directory().resolve("log"), disk);
+        layout.prepareVolumes();
+        Files.createDirectory(layout.history());
+
+        assertThat(retire("first", "commits")).startsWith(disk);
+        assertThat(layout.directory().resolve("former/first/history")).exists();
+
+        new RetiredLog(layout).delete();
+        assertThat(layout.directory().resolve("former")).doesNotExist();
+    }
+
     /** Retires a log with one segment, and returns the new path of that segment. */
     private Path retire(String id, String content) throws IOException {
         Files.writeString(Files.createDirectories(layout.log()).resolve("segment"), content);

@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.backup.archive;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Owner;
 import io.shareddb.api.admin.backup.store.ObjectStore;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -108,13 +108,16 @@ final class ArchiveGate {
     }
 
     /** Tells an empty mount point from a new target. */
-private boolean hasVanished() throws IOException {
-AtomicBoolean expected = new AtomicBoolean(everOpened || host.knownTarget().equals(Optional.of(objects.name())));
-if (expected.get()) { objects.list("", "new-archive", permission -> expected.set(false)); }
-return expected.get();
-}
+    private boolean hasVanished() throws IOException {
+        AtomicBoolean expected =
+                new AtomicBoolean(everOpened || host.knownTarget().equals(Optional.of(objects.name())));
+        if (expected.get()) {
+            objects.list("", "new-archive", permission -> expected.set(false));
+        }
+        return expected.get();
+    }
 
-/** Acts as {@link #open}, but gives the leader time to start the archive, and a follower time to catch up. */
+    /** Acts as {@link #open}, but gives the leader time to start the archive, and a follower time to catch up. */
     Permit await() throws IOException {
         try {
             for (int attempt = 1; attempt < ATTEMPTS; attempt++) {

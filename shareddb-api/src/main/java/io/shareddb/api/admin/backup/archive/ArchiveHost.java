@@ -16,8 +16,10 @@ public interface ArchiveHost {
 
     Membership membership();
 
-/** Returns the name of this node's {@link KnownTarget}. */
-default Optional<String> knownTarget() { return Optional.empty(); }
+    /** Returns the name of this node's {@link KnownTarget}. */
+    default Optional<String> knownTarget() {
+        return Optional.empty();
+    }
 
     /** Returns this node's engine, if it is known. */
     default Optional<EngineKind> engineKind() {

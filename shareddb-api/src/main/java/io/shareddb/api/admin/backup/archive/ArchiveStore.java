@@ -203,6 +203,15 @@ final class ArchiveStore {
         list(generation, "", visitor);
     }
 
+    /** Returns the last excerpt that continues {@code first}. A lost leader may have written some after its head. */
+    StoredExcerpt lastFrom(int generation, StoredExcerpt first) throws IOException {
+        List<StoredExcerpt> next = new ArrayList<>();
+        target.objects().list(folder(generation), first.span().end().text(), entry -> StoredExcerpt.parse(entry.name())
+                .filter(excerpt -> excerpt.span().lastIndex() > first.span().lastIndex())
+                .ifPresent(next::add));
+        return next.isEmpty() ? first : lastFrom(generation, next.get(next.size() - 1));
+    }
+
     /** Returns the excerpts that a verification could not read. */
     Set<StoredExcerpt> damagedExcerpts(int generation) throws IOException {
         Set<StoredExcerpt> damaged = new HashSet<>();

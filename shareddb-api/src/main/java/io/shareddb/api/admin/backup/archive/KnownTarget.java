@@ -8,7 +8,8 @@ public record KnownTarget(String name) {
     private static final String DOCUMENT_NAME = "archive";
 
     public static Optional<String> read(StateStore store) {
-        return store.readRecord(DOCUMENT_NAME, KnownTarget.class, "delete the file").map(KnownTarget::name);
+        return store.readRecord(DOCUMENT_NAME, KnownTarget.class, "delete the file")
+                .map(KnownTarget::name);
     }
 
     public void write(StateStore store) {

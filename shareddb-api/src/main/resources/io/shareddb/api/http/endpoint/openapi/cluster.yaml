@@ -31,6 +31,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
         - {name: force, in: query, description: Leave out unavailable replicas and nodes whose state is unknown., schema: {type: boolean}}
+        - {name: ignoreArchive, in: query, description: Give up any newer commits that BACKUP_TARGET has., schema: {type: boolean}}
       responses:
         "200": {description: "The checks. Except in a dry run, the replicas are restarting.", content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
     get:

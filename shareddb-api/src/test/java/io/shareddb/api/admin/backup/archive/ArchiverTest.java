@@ -3,12 +3,12 @@ package io.shareddb.api.admin.backup.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Optional;
 import io.shareddb.api.admin.backup.store.TargetStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -228,18 +228,18 @@ class ArchiverTest {
         assertThat(target.excerptEnds(1)).containsExactly(1, 3);
     }
 
-@Test
-void restartedNodeStartsAnArchiveInAnEmptiedTargetOnlyOnRequest() throws Exception {
-node.knownTarget = Optional.of(node.status().target());
-target.unmount();
-Files.createDirectory(target.root);
-node.restart();
-node.commitAndArchive(2);
-assertThat(node.problem()).contains("has lost its archive", "new-archive");
-assertThat(target.root).isEmptyDirectory();
+    @Test
+    void restartedNodeStartsAnArchiveInAnEmptiedTargetOnlyOnRequest() throws Exception {
+        node.knownTarget = Optional.of(node.status().target());
+        target.unmount();
+        Files.createDirectory(target.root);
+        node.restart();
+        node.commitAndArchive(2);
+        assertThat(node.problem()).contains("has lost its archive", "new-archive");
+        assertThat(target.root).isEmptyDirectory();
 
-Files.createFile(target.root.resolve("new-archive"));
-node.stepAfter(3);
-assertThat(target.excerptEnds(1)).containsExactly(3);
-}
+        Files.createFile(target.root.resolve("new-archive"));
+        node.stepAfter(3);
+        assertThat(target.excerptEnds(1)).containsExactly(3);
+    }
 }

@@ -32,7 +32,7 @@ final class FakeArchiveHost implements ArchiveHost {
     BackupCodec codec = TestCodecs.of("");
     Membership membership;
     Optional<String> knownTarget = Optional.empty();
-boolean leader = true;
+    boolean leader = true;
     boolean backupRunning;
     boolean readyForBackup = true;
     boolean captureFails;
@@ -109,10 +109,10 @@ boolean leader = true;
 
     /** Deletes all transactions from the node's log, as retention does. */
     void compactLog() {
-        log.openEpoch(++epoch, position()); // Compaction needs a checkpoint, which each new epoch gets.
-        batches = 0;
-        history().compact(Long.MAX_VALUE, Long.MAX_VALUE);
-    }
+        openEpoch(); // Compaction needs a checkpoint, which each new epoch gets.
+history().compact(Long.MAX_VALUE, Long.MAX_VALUE); }
+
+void openEpoch() { log.openEpoch(++epoch, position()); batches = 0; }
 
     /** Puts a gap in the engine's own log before the next transaction. */
     void loseEngineLog() {
@@ -137,10 +137,12 @@ boolean leader = true;
     }
 
     @Override
-    public Optional<String> knownTarget() { return knownTarget; }
+    public Optional<String> knownTarget() {
+        return knownTarget;
+    }
 
-@Override
-public Membership membership() {
+    @Override
+    public Membership membership() {
         return membership;
     }
 

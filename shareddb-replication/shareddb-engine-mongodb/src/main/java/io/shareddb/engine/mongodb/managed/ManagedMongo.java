@@ -1,6 +1,5 @@
 package io.shareddb.engine.mongodb.managed;
 
-import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
@@ -10,6 +9,7 @@ import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.managed.SocketDirectory;

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mongodb.process;
 
-import io.shareddb.log.io.Volumes;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
@@ -18,6 +17,7 @@ import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.Volumes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -51,8 +51,7 @@ final class EngineOptions {
                 "--binlog-row-metadata=FULL",
                 "--binlog-checksum=CRC32",
                 "--binlog-row-event-max-size=65536", // each event is sent separately to a semi-synchronous replica
-                "--max-binlog-size="
-                        + binlogMebibytes(data.toFile().getTotalSpace()) + "M",
+                "--max-binlog-size=" + binlogMebibytes(data.toFile().getTotalSpace()) + "M",
                 "--binlog-expire-logs-seconds=3600", // the Raft log keeps the history, not the binlog
                 "--log-bin-trust-function-creators=1",
                 "--event-scheduler=OFF",

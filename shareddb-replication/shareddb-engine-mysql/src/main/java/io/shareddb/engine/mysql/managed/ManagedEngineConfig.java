@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.managed;
 
-import io.shareddb.log.io.Volumes;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.log.io.Volumes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,5 +80,7 @@ public record ManagedEngineConfig(
                 extraOptions);
     }
 
-Path data() { return Volumes.resolve(directory, "data"); }
+    Path data() {
+        return Volumes.resolve(directory, "data");
+    }
 }

@@ -1,9 +1,9 @@
 package io.shareddb.engine.postgresql.process;
 
-import io.shareddb.log.io.Volumes;
 import io.shareddb.engine.managed.SocketDirectory;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.log.io.Folders;
+import io.shareddb.log.io.Volumes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,6 @@ import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.NodeLayout;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

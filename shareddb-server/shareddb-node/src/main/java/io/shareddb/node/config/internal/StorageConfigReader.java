@@ -1,11 +1,11 @@
 package io.shareddb.node.config.internal;
 
-import java.util.stream.Stream;
-import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.NodeLayout;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /** Reads and validates the settings that limit a node's disk usage. Stateless. */
 final class StorageConfigReader {
@@ -16,8 +16,9 @@ final class StorageConfigReader {
 
     static StorageLimits read(SettingReader reader, Path dataDirectory) {
         NodeLayout layout = new NodeLayout(dataDirectory);
-Stream<Path> folders = Stream.of(dataDirectory, layout.data(), layout.log(), layout.history());
-return read(reader, folders.mapToLong(StorageConfigReader::diskBytes).min().orElseThrow());
+        Stream<Path> folders = Stream.of(dataDirectory, layout.data(), layout.log(), layout.history());
+        return read(
+                reader, folders.mapToLong(StorageConfigReader::diskBytes).min().orElseThrow());
     }
 
     /**
