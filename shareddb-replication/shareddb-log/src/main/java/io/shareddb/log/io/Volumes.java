@@ -31,28 +31,42 @@ public final class Volumes {
      */
     public static void prepare(Path folder, boolean ownsFiles) throws IOException {
         Path marker = folder.resolveSibling(folder.getFileName() + ".volume");
-        if (Files.isDirectory(folder.resolve(HOME))) {
-            return;
-        }
-        if (Files.isDirectory(folder) && isVolume(folder)) {
-            DurableFiles.write(marker, "");
-            Path staging = DurableFiles.createDirectories(folder.resolve(HOME + ".new"));
-            Path content = staging.resolve(folder.getFileName());
-            if (ownsFiles || Files.exists(content)) {
-                DurableFiles.createDirectories(content);
-                try (DirectoryStream<Path> entries = Files.newDirectoryStream(
-                        folder, path -> !path.equals(staging) && !path.endsWith("lost+found"))) {
-                    for (Path entry : entries) {
-                        Files.move(entry, content.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-                    }
-                }
-                Folders.force(content);
+        if (!Files.isDirectory(folder.resolve(HOME))) {
+            boolean volume = Files.isDirectory(folder) && isVolume(folder);
+            boolean link = Files.isSymbolicLink(folder);
+            if (link && !volume) {
+                throw new IOException("the target of the link " + folder + " is missing");
             }
-            DurableFiles.move(staging, folder.resolve(HOME));
-        } else if (Files.isSymbolicLink(folder) || Files.exists(marker)) {
-            throw new IOException("the disk of " + folder + " is missing. Mount it. To continue without its files,"
-                    + " delete that folder and " + marker);
+            // An empty mounted disk has replaced a lost one, but a link may lead to a mount point without its disk.
+            if (Files.exists(marker) && !ownsFiles && (link || !volume)) {
+                throw new IOException("the disk of " + folder + " is missing. Mount it, or delete " + marker
+                        + " to continue without its files");
+            }
+            Files.deleteIfExists(marker);
+            if (!volume) {
+                return;
+            }
+            createHome(folder, ownsFiles);
         }
+        if (Files.notExists(marker)) {
+            DurableFiles.write(marker, "");
+        }
+    }
+
+    private static void createHome(Path folder, boolean ownsFiles) throws IOException {
+        Path staging = DurableFiles.createDirectories(folder.resolve(HOME + ".new"));
+        Path content = staging.resolve(folder.getFileName());
+        if (ownsFiles || Files.exists(content)) {
+            DurableFiles.createDirectories(content);
+            try (DirectoryStream<Path> entries =
+                    Files.newDirectoryStream(folder, path -> !path.equals(staging) && !path.endsWith("lost+found"))) {
+                for (Path entry : entries) {
+                    Files.move(entry, content.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+            Folders.force(content);
+        }
+        DurableFiles.move(staging, folder.resolve(HOME));
     }
 
     /** Examines an existing folder. Tries a rename, because a bind mount can have its parent's device number. */

@@ -75,6 +75,8 @@ class NodeLayoutTest {
 
         Folders.delete(disk);
         assertThatThrownBy(layout::prepareVolumes).hasMessageContaining("is missing");
+        Files.createDirectory(disk);
+        assertThatThrownBy(layout::prepareVolumes).hasMessageContaining("is missing");
         Files.delete(folder);
         Files.createDirectory(folder);
         assertThatThrownBy(layout::prepareVolumes).hasMessageContaining("is missing");

@@ -110,9 +110,13 @@ final class FakeArchiveHost implements ArchiveHost {
     /** Deletes all transactions from the node's log, as retention does. */
     void compactLog() {
         openEpoch(); // Compaction needs a checkpoint, which each new epoch gets.
-history().compact(Long.MAX_VALUE, Long.MAX_VALUE); }
+        history().compact(Long.MAX_VALUE, Long.MAX_VALUE);
+    }
 
-void openEpoch() { log.openEpoch(++epoch, position()); batches = 0; }
+    void openEpoch() {
+        log.openEpoch(++epoch, position());
+        batches = 0;
+    }
 
     /** Puts a gap in the engine's own log before the next transaction. */
     void loseEngineLog() {
