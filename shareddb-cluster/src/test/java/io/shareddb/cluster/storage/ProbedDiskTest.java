@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,8 @@ class ProbedDiskTest {
     void reportsFailureUntilProbeFileIsWritable() throws Exception {
         Path file = directory.resolve("probe");
         Files.createDirectory(file);
-        try (ProbedDisk disk = new ProbedDisk(directory, file, "disk", new IdleDetector(), () -> {})) {
+        try (ProbedDisk disk =
+                new ProbedDisk(List.of(directory.resolve("intact"), file), "disk", new IdleDetector(), () -> {})) {
             awaitFailure(disk, true);
             assertThat(disk.poll().failure())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("probe"));
@@ -45,7 +47,7 @@ class ProbedDiskTest {
     @Test
     void existingDirectoryReportsNoFailure() throws Exception {
         try (ProbedDisk disk =
-                new ProbedDisk(directory, directory.resolve("probe"), "disk", new IdleDetector(), () -> {})) {
+                new ProbedDisk(List.of(directory.resolve("probe")), "disk", new IdleDetector(), () -> {})) {
             assertThat(disk.poll().failure()).isEqualTo(Optional.empty());
         }
     }

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.archive.ArchiveHost;
 import io.shareddb.api.admin.backup.archive.ContinuousArchive;
+import io.shareddb.api.admin.backup.archive.KnownTarget;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
@@ -80,6 +81,10 @@ public final class BackupFeature implements AutoCloseable {
             cache.evictExpired();
             scheduler.tick(Instant.now(), archive.flatMap(ContinuousArchive::protection));
         });
+        RepeatedTask.schedule(
+                executor, monitor.idleDetector(), TICK_INTERVAL, "record the target", () -> archiveStatus()
+                        .filter(status -> status.toSeq() != null)
+                        .ifPresent(status -> new KnownTarget(status.target()).write(host.store())));
         archive.ifPresent(this::startArchive);
     }
 
@@ -191,6 +196,11 @@ public final class BackupFeature implements AutoCloseable {
         @Override
         public boolean isLeader() {
             return host.isLeader();
+        }
+
+        @Override
+        public Optional<String> knownTarget() {
+            return KnownTarget.read(host.store());
         }
 
         @Override

@@ -119,6 +119,11 @@ final class UnsupportedFeatures implements AutoCloseable {
         }
 
         @Override
+        public FileStateStore store() {
+            return new FileStateStore(scratchDirectory);
+        }
+
+        @Override
         public String defaultDatabase() {
             return "";
         }

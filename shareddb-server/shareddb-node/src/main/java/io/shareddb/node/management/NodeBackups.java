@@ -1,7 +1,9 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.admin.backup.BackupHost;
+import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.StateStore;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
@@ -25,6 +27,11 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     @Override
     public BackupSettings settings() {
         return node.config().backups();
+    }
+
+    @Override
+    public StateStore store() {
+        return new FileStateStore(node.layout().directory());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +27,12 @@ public record RetiredLog(NodeLayout layout) {
      * @param owner the ID of the node or cluster to which the log belonged
      */
     public void moveAside(String owner) throws IOException {
-        Path retiredDirectory = layout.retiredLog().resolve(owner);
-        if (!Files.exists(retiredDirectory)) {
+        if (!Files.exists(layout.retiredLog().resolve(owner))) {
             delete();
-            DurableFiles.createDirectories(retiredDirectory);
         }
-        for (Path directory : new Path[] {layout.log(), layout.history()}) {
+        for (Path directory : List.of(layout.log(), layout.history())) {
+            Path retiredDirectory =
+                    DurableFiles.createDirectories(retiredBeside(directory).resolve(owner));
             Path target = retiredDirectory.resolve(directory.getFileName());
             if (!Files.exists(directory)) {
                 continue;
@@ -51,7 +52,12 @@ public record RetiredLog(NodeLayout layout) {
             try (Stream<Path> retiredLogs = Files.list(layout.retiredLog())) {
                 logger.info("deleted the former Raft logs {}", retiredLogs.toList());
             }
+            Folders.delete(retiredBeside(layout.history()));
             Folders.delete(layout.retiredLog());
         }
+    }
+
+    private Path retiredBeside(Path directory) {
+        return directory.resolveSibling(layout.retiredLog().getFileName());
     }
 }

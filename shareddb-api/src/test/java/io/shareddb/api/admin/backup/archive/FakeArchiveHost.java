@@ -31,6 +31,7 @@ final class FakeArchiveHost implements ArchiveHost {
 
     BackupCodec codec = TestCodecs.of("");
     Membership membership;
+    Optional<String> knownTarget = Optional.empty();
     boolean leader = true;
     boolean backupRunning;
     boolean readyForBackup = true;
@@ -108,9 +109,13 @@ final class FakeArchiveHost implements ArchiveHost {
 
     /** Deletes all transactions from the node's log, as retention does. */
     void compactLog() {
-        log.openEpoch(++epoch, position()); // Compaction needs a checkpoint, which each new epoch gets.
-        batches = 0;
+        openEpoch(); // Compaction needs a checkpoint, which each new epoch gets.
         history().compact(Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    void openEpoch() {
+        log.openEpoch(++epoch, position());
+        batches = 0;
     }
 
     /** Puts a gap in the engine's own log before the next transaction. */
@@ -133,6 +138,11 @@ final class FakeArchiveHost implements ArchiveHost {
     @Override
     public boolean isLeader() {
         return leader;
+    }
+
+    @Override
+    public Optional<String> knownTarget() {
+        return knownTarget;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.managed.SocketDirectory;
@@ -250,7 +251,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
 
     @Override
     public boolean hasDiskSpace() {
-        return home.directory().toFile().getUsableSpace() >= MIN_FREE_BYTES;
+        return EngineResources.freeBytes(home.directory()) >= MIN_FREE_BYTES;
     }
 
     @Override

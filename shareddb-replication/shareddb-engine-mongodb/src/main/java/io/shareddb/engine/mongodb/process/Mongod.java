@@ -17,6 +17,7 @@ import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.Volumes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -54,7 +55,7 @@ public final class Mongod {
      */
     public record Home(MongodProgram program, Path directory, int port, KeyFile keys, int cacheMegabytes) {
         public Path data() {
-            return directory.resolve("data");
+            return Volumes.resolve(directory, "data");
         }
 
         public Path log() {

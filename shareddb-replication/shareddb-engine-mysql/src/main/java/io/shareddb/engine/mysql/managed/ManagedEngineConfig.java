@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.log.io.Volumes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,5 +76,9 @@ public record ManagedEngineConfig(
                 bufferPoolMegabytes,
                 stallTimeout,
                 extraOptions);
+    }
+
+    Path data() {
+        return Volumes.resolve(directory, "data");
     }
 }

@@ -10,7 +10,6 @@ import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.NodeLayout;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -73,7 +72,7 @@ public record NodeConfig(
      * @throws RebuildException if the archive cannot be read
      */
     public Optional<String> familyToRebuild(Consumer<String> status) {
-        return rebuild.filter(from -> Files.notExists(new NodeLayout(dataDirectory).log()))
+        return rebuild.filter(from -> !new NodeLayout(dataDirectory).hasLog())
                 .map(from -> open(from).family(status))
                 .flatMap(name -> EngineProvider.all().stream()
                         .filter(provider -> provider.families().stream()
