@@ -7,12 +7,15 @@ import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogSegment;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,11 +45,6 @@ public final class StorageManager {
         /** Returns the log segments, oldest first, or an empty list if the log has not started. */
         List<LogSegment> segments();
 
-        /**
-         * Returns the index of the last log entry that is older than {@code millis} since 1970, or 0 if there is none.
-         */
-        long indexBefore(long millis);
-
         /** Drops the files that contain nothing beyond transaction {@code seq} and log entry {@code lastIndex}. */
         void release(long seq, long lastIndex);
 
@@ -60,10 +58,11 @@ public final class StorageManager {
     private final History history;
     private final Supplier<NodeStatus> localStatus;
     private final Supplier<List<PeerStatus>> peers;
-    private final InstantSource clock;
+    private final ObservedAges ages;
+    private final LongSupplier nanoTime;
     private volatile Optional<String> writeRefusal = Optional.empty();
     private volatile boolean shouldStepDown;
-    private volatile long lastFullMillis = -ENGINE_RECOVERY_DELAY.toMillis();
+    private volatile long lastFullNanos;
     private int pollCount;
 
     /**
@@ -80,14 +79,17 @@ public final class StorageManager {
             History history,
             Supplier<NodeStatus> localStatus,
             Supplier<List<PeerStatus>> peers,
-            InstantSource clock) {
+            Path agesFile,
+            LongSupplier nanoTime) {
         this.nodeName = nodeName;
         this.diskMonitor = new DiskSpaceMonitor(nodeName, disk, limits);
         this.limits = limits;
         this.history = history;
         this.localStatus = localStatus;
         this.peers = peers;
-        this.clock = clock;
+        this.ages = new ObservedAges(agesFile, nanoTime.getAsLong());
+        this.nanoTime = nanoTime;
+        this.lastFullNanos = nanoTime.getAsLong() - ENGINE_RECOVERY_DELAY.toNanos();
     }
 
     /** Returns the status of the disk as of the last poll. */
@@ -118,7 +120,7 @@ public final class StorageManager {
      * freed space. Cheap to call.
      */
     public boolean wasRecentlyFull() {
-        return clock.millis() - lastFullMillis < ENGINE_RECOVERY_DELAY.toMillis();
+        return nanoTime.getAsLong() - lastFullNanos < ENGINE_RECOVERY_DELAY.toNanos();
     }
 
     /** Returns a human-readable reason while the disk accepts no writes, and empty otherwise. */
@@ -141,7 +143,7 @@ public final class StorageManager {
     public void checkFreeSpace() {
         diskMonitor.poll();
         if (!diskMonitor.level().acceptsWrites()) {
-            lastFullMillis = clock.millis();
+            lastFullNanos = nanoTime.getAsLong();
         }
         writeRefusal = computeWriteRefusal();
         shouldStepDown = !diskMonitor.level().acceptsWrites() && peersCanAcceptWrites();
@@ -223,9 +225,12 @@ public final class StorageManager {
         if (status.writable()) {
             history.trimEngine();
         }
-        long lastExpiredIndex =
-                history.indexBefore(clock.millis() - limits.logAge().toMillis());
-        long dropIndex = lastIndexToDrop(segments, lastExpiredIndex, diskMonitor.level() != DiskLevel.OK);
+        // The age of a segment's last entry counts from the start of the next segment.
+        Set<String> ends = segments.stream()
+                .map(next -> String.valueOf(next.firstIndex() - 1))
+                .collect(Collectors.toSet());
+        ages.observe(ends, /* complete= */ true, nanoTime.getAsLong());
+        long dropIndex = lastIndexToDrop(segments, diskMonitor.level() != DiskLevel.OK);
         long releasableSeq = releasableSeq(status);
         if (dropIndex > 0 && releasableSeq > 0) {
             history.release(releasableSeq, dropIndex);
@@ -260,16 +265,16 @@ public final class StorageManager {
      * Returns the index of the last entry that may be dropped, or 0 if all entries are retained.
      *
      * @param segments the log segments, oldest first
-     * @param lastExpiredIndex the index of the last entry that exceeds the maximum age, or 0 for none
      * @param lowOnSpace whether disk space is so low that no history is kept beyond the required minimum
      */
-    private long lastIndexToDrop(List<LogSegment> segments, long lastExpiredIndex, boolean lowOnSpace) {
+    private long lastIndexToDrop(List<LogSegment> segments, boolean lowOnSpace) {
         long remainingBytes = totalBytes(segments);
         long allowedBytes = lowOnSpace ? 0 : limits.logBytes();
         long dropIndex = 0;
         for (int i = 0; i + MIN_RETAINED_SEGMENTS < segments.size(); i++) {
             long lastIndex = segments.get(i + 1).firstIndex() - 1;
-            if (remainingBytes <= allowedBytes && lastIndex > lastExpiredIndex) {
+            if (remainingBytes <= allowedBytes
+                    && ages.of(String.valueOf(lastIndex)).compareTo(limits.logAge()) < 0) {
                 break;
             }
             remainingBytes -= segments.get(i).bytes();

@@ -51,7 +51,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -447,7 +446,8 @@ final class ModelNode {
                     new RetainedHistory(log, history),
                     status::status,
                     poller::statuses,
-                    () -> Instant.ofEpochMilli(environment.time().nanos() / 1_000_000));
+                    environment.directory().resolve(localMember.id().value() + ".ages"),
+                    environment.time()::nanos);
         }
 
         private RoleSettings settings(long replayLimit) {
@@ -718,11 +718,6 @@ final class ModelNode {
         @Override
         public List<LogSegment> segments() {
             return log.segments();
-        }
-
-        @Override
-        public long indexBefore(long millis) {
-            return history.indexBefore(millis);
         }
 
         @Override

@@ -11,19 +11,20 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.NodeId;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StorageManagerTest {
     private static final long GIGABYTE = 1_000_000_000;
     private static final int HOUR_MILLIS = 3_600_000;
 
     /**
-     * A history with segments of 100 entries and 1 GB each. Entry n holds transaction n, which was written at minute n.
+     * A history with segments of 100 entries and 1 GB each. Entry n holds transaction n.
      */
     private static final class FakeHistory implements StorageManager.History {
         final List<LogSegment> segments = new ArrayList<>();
@@ -42,11 +43,6 @@ class StorageManagerTest {
         }
 
         @Override
-        public long indexBefore(long millis) {
-            return millis <= 0 ? 0 : millis / 60_000;
-        }
-
-        @Override
         public void release(long seq, long lastIndex) {
             released = Math.min(seq, lastIndex);
             while (segments.size() > 1 && segments.get(1).firstIndex() - 1 <= released) {
@@ -59,6 +55,9 @@ class StorageManagerTest {
             trimCount++;
         }
     }
+
+    @TempDir
+    Path directory;
 
     private final FakeHistory history = new FakeHistory(10);
     private final List<PeerStatus> peers = new ArrayList<>();
@@ -75,7 +74,8 @@ class StorageManagerTest {
                 history,
                 () -> localStatus,
                 () -> peers,
-                () -> Instant.ofEpochMilli(nowMillis));
+                directory.resolve("ages.json"),
+                () -> nowMillis * 1_000_000);
     }
 
     private static NodeStatus status(NodeState state, long committed, long applied) {
@@ -103,16 +103,31 @@ class StorageManagerTest {
     }
 
     @Test
-    void dropsExpiredSegments() {
-        StorageManager storage = storage(50, Duration.ofMillis(10L * HOUR_MILLIS)); // 600 entries
+    void segmentsAgeOnlyWhileTheNodeRuns() {
+        StorageManager storage = storage(50, Duration.ofHours(10));
+        runFor(storage, 6);
+        history.segments.addAll(new FakeHistory(15).segments.subList(10, 15));
+
+        nowMillis += 1_000L * HOUR_MILLIS;
+        StorageManager restarted = storage(50, Duration.ofHours(10));
+        runFor(restarted, 3);
+        assertThat(history.segments).hasSize(15);
+
+        runFor(restarted, 1);
+        assertThat(history.segments.get(0).firstIndex()).isEqualTo(901);
+    }
+
+    private void runFor(StorageManager storage, int hours) {
         storage.poll();
-        assertThat(history.segments.get(0).firstIndex()).isEqualTo(401);
+        nowMillis += (long) hours * HOUR_MILLIS;
+        for (int i = 0; i < 10; i++) {
+            storage.poll();
+        }
     }
 
     @Test
     void keepsNewestSegmentsRegardlessOfAge() {
-        nowMillis = 100_000L * 60_000;
-        storage(50, Duration.ofMinutes(1)).poll();
+        runFor(storage(50, Duration.ofMinutes(1)), 100);
         assertThat(history.segments).hasSize(2);
     }
 

@@ -1,11 +1,13 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.cluster.storage.ObservedAges;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,19 +38,29 @@ public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Du
      * Returns the scheduled backups that exceed a retention limit. The newest usable backup is always kept. A backup
      * that failed verification does not count toward the limits, and expires once a newer usable backup exists.
      *
-     * @param scheduled the scheduled backups, newest first
+     * <p>A wrong clock disturbs the order by time, and a return to old disks disturbs the order by transaction. A
+     * backup therefore expires only if it does so in both orders.
+     *
+     * @param scheduled the scheduled backups of {@code cluster} and its predecessors, latest timestamp first
      */
-    List<Backup> expired(List<Backup> scheduled, Instant now) {
+    List<Backup> expired(List<Backup> scheduled, String cluster, ObservedAges ages) {
+        Comparator<Backup> byLog =
+                Comparator.comparingLong(backup -> backup.belongsTo(cluster) ? backup.lastSeq() : -1);
+        List<Backup> expired = expired(scheduled, ages);
+        expired.retainAll(expired(scheduled.stream().sorted(byLog.reversed()).toList(), ages));
+        return expired;
+    }
+
+    private List<Backup> expired(List<Backup> newestFirst, ObservedAges ages) {
         List<Backup> expired = new ArrayList<>();
         int count = 0;
         long bytes = 0;
-        for (Backup backup : scheduled) {
+        for (Backup backup : newestFirst) {
             boolean failed = backup.verification().failed();
             count += failed ? 0 : 1;
             bytes += failed ? 0 : backup.bytes();
-            boolean exceedsLimit = count > keep
-                    || bytes > maxBytes
-                    || backup.time().plus(maxAge).isBefore(now);
+            boolean exceedsLimit =
+                    count > keep || bytes > maxBytes || ages.of(backup.id()).compareTo(maxAge) > 0;
             if (failed ? count > 0 : count > 1 && exceedsLimit) {
                 expired.add(backup);
             }

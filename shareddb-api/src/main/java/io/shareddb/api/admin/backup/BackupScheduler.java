@@ -6,6 +6,7 @@ import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.StoredBackup;
 import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.cluster.storage.ObservedAges;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +31,48 @@ final class BackupScheduler {
     private final BackupCatalog catalog;
     private final ClusterMonitor monitor;
     private final BackupStarter starter;
+    private final ObservedAges ages;
     private @Nullable BackupSchedule lastSchedule;
     private Optional<Protection> lastProtection = Optional.empty();
-    private Instant nextPoll = Instant.MIN;
-    private Instant lastCompleted = Instant.MIN;
-    private Instant lastAttempt = Instant.MIN;
+    private long nextPollNanos = System.nanoTime();
+    private Slot slot = new Slot(Instant.MIN);
+
+    /** The progress of the backup for one scheduled time. */
+    static final class Slot {
+        private final Instant time;
+        private boolean completed;
+        private @Nullable Long attemptNanos;
+
+        Slot(Instant time) {
+            this.time = time;
+        }
+
+        /** Counts a backup that appeared after the attempt, or whose timestamp and age both fit this slot. */
+        void notice(Instant timestamp, Duration age, Instant now, long nanos) {
+            boolean fits = !timestamp.isBefore(time)
+                    && !timestamp.isAfter(now)
+                    && now.minus(age).plus(POLL_INTERVAL).isAfter(time);
+            completed |= fits || (attemptNanos != null && age.toNanos() < nanos - attemptNanos);
+        }
+
+        void startIfDue(long nanos, Runnable start) {
+            if (!completed && (attemptNanos == null || nanos - attemptNanos > RETRY_DELAY.toNanos())) {
+                start.run();
+                attemptNanos = nanos;
+            }
+        }
+    }
 
     BackupScheduler(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor, BackupStarter starter) {
         this.host = host;
         this.catalog = catalog;
         this.monitor = monitor;
         this.starter = starter;
+        this.ages = new ObservedAges(host.scratchDirectory().resolveSibling("backup-ages.json"), System.nanoTime());
     }
 
     void tick(Instant now, Optional<Protection> protection) throws IOException {
+        long nanos = System.nanoTime();
         BackupSchedule schedule = host.settings().schedule();
         Optional<Instant> due = schedule.previous(now);
         if (due.isEmpty()) {
@@ -52,35 +82,35 @@ final class BackupScheduler {
                 .anyMatch(operation -> operation.running()
                         && operation.kind().equals("backup")
                         && Instant.parse(operation.startedAt()).isAfter(due.get()))) {
-            nextPoll = now;
+            nextPollNanos = nanos;
             return;
         }
-        if (now.isBefore(nextPoll) && schedule.equals(lastSchedule) && protection.equals(lastProtection)) {
+        if (nanos - nextPollNanos < 0 && schedule.equals(lastSchedule) && protection.equals(lastProtection)) {
             return;
         }
         lastSchedule = schedule;
         lastProtection = protection;
-        nextPoll = now.plus(POLL_INTERVAL);
-        List<StoredBackup> backups = catalog.list().items();
+        nextPollNanos = nanos + POLL_INTERVAL.toNanos();
+        BackupCatalog.Listing listing = catalog.list();
+        List<StoredBackup> backups = listing.items();
+        Set<String> ids = backups.stream().map(item -> item.backup().id()).collect(Collectors.toSet());
+        ages.observe(ids, listing.warnings().isEmpty(), nanos);
         String cluster = String.valueOf(monitor.view().id());
-        if (scheduledBy(Set.of(cluster), backups).stream()
-                .anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
-            lastCompleted = due.get();
+        slot = slot.time.equals(due.get()) ? slot : new Slot(due.get());
+        for (StoredBackup item : scheduledBy(Set.of(cluster), backups)) {
+            slot.notice(item.backup().time(), ages.of(item.backup().id()), now, nanos);
         }
         if (!host.isLeader()) {
             return;
         }
-        if (lastCompleted.isBefore(due.get())
-                && (lastAttempt.isBefore(due.get())
-                        || lastAttempt.plus(RETRY_DELAY).isBefore(now))) {
+        slot.startIfDue(nanos, () -> {
             starter.startScheduled(Backup.Kind.scheduled.name(), host.settings().snapshots(), schedule.verify());
-            lastAttempt = now;
-            nextPoll = now; // A small backup may be complete before the next tick.
-        }
+            nextPollNanos = nanos; // A small backup may be complete before the next tick.
+        });
         Set<String> clusters = new HashSet<>(host.membership().replaces());
         clusters.add(cluster);
         protection.map(Protection::clusters).ifPresent(clusters::addAll);
-        deleteExpired(schedule, clusters, backups, protection, now);
+        deleteExpired(schedule, cluster, clusters, backups, protection, ages);
     }
 
     /** Returns the backups to which the schedule and its retention apply. */
@@ -97,17 +127,18 @@ final class BackupScheduler {
      */
     static void deleteExpired(
             BackupSchedule schedule,
+            String cluster,
             Set<String> clusters,
             List<StoredBackup> all,
             Optional<Protection> protection,
-            Instant now)
+            ObservedAges ages)
             throws IOException {
         List<StoredBackup> scheduled = scheduledBy(clusters, all);
         Predicate<StoredBackup> inTarget = item -> item.stores().stream().anyMatch(TargetStore.class::isInstance);
         List<Backup> expiredOverall =
-                schedule.expired(scheduled.stream().map(StoredBackup::backup).toList(), now);
+                schedule.expired(scheduled.stream().map(StoredBackup::backup).toList(), cluster, ages);
         List<Backup> expiredInTarget = schedule.expired(
-                scheduled.stream().filter(inTarget).map(StoredBackup::backup).toList(), now);
+                scheduled.stream().filter(inTarget).map(StoredBackup::backup).toList(), cluster, ages);
         List<Backup> listed =
                 all.stream().filter(inTarget).map(StoredBackup::backup).toList();
         for (StoredBackup item : scheduled) {

@@ -3,11 +3,15 @@ package io.shareddb.api.admin.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.cluster.storage.ObservedAges;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BackupScheduleTest {
     private static final Instant NOW = Instant.parse("2026-03-01T02:00:00Z");
@@ -17,6 +21,23 @@ class BackupScheduleTest {
     private final Backup middle = backup(3, "ok");
     private final Backup oldest = backup(9, "none");
     private final List<Backup> all = List.of(failed, newest, middle, oldest);
+    private final ObservedAges ages;
+
+    BackupScheduleTest(@TempDir Path directory) {
+        ages = new ObservedAges(directory.resolve("ages.json"), 0);
+        ages.observe(Set.of(oldest.id()), false, 0);
+        ages.observe(Set.of(middle.id()), false, Duration.ofDays(6).toNanos());
+        ages.observe(Set.of(newest.id()), false, Duration.ofDays(7).toNanos());
+        ages.observe(Set.of(), false, Duration.ofDays(9).toNanos());
+    }
+
+    @Test
+    void wrongTimestampsExpireNoRecentBackup() {
+        List<Backup> byTime = List.of(backup(-900, "ok", 2), backup(1, "ok", 3), middle, backup(900, "ok", 4));
+
+        assertThat(schedule(4, 10, 400).expired(byTime, "c1", ages)).isEmpty();
+        assertThat(schedule(2, 10, 400).expired(byTime, "c1", ages)).containsExactly(middle);
+    }
 
     @Test
     void timesWrapAroundMidnight() {
@@ -26,15 +47,15 @@ class BackupScheduleTest {
 
     @Test
     void countAgeAndSizeEachLimitRetention() {
-        assertThat(schedule(3, 10, 300).expired(all, NOW)).isEmpty();
-        assertThat(schedule(2, 10, 300).expired(all, NOW)).containsExactly(oldest);
-        assertThat(schedule(3, 8, 300).expired(all, NOW)).containsExactly(oldest);
-        assertThat(schedule(3, 10, 299).expired(all, NOW)).containsExactly(oldest);
+        assertThat(schedule(3, 10, 300).expired(all, "c1", ages)).isEmpty();
+        assertThat(schedule(2, 10, 300).expired(all, "c1", ages)).containsExactly(oldest);
+        assertThat(schedule(3, 8, 300).expired(all, "c1", ages)).containsExactly(oldest);
+        assertThat(schedule(3, 10, 299).expired(all, "c1", ages)).containsExactly(oldest);
     }
 
     @Test
     void newestGoodBackupIsAlwaysKept() {
-        assertThat(schedule(1, 1, 1).expired(all, NOW)).containsExactly(middle, oldest);
+        assertThat(schedule(1, 1, 1).expired(all, "c1", ages)).containsExactly(middle, oldest);
     }
 
     private static BackupSchedule schedule(int keep, int days, long bytes) {
@@ -43,6 +64,10 @@ class BackupScheduleTest {
     }
 
     private static Backup backup(int daysOld, String state) {
+        return backup(daysOld, state, 1);
+    }
+
+    private static Backup backup(int daysOld, String state, int seq) {
         Instant at = NOW.minus(Duration.ofDays(daysOld));
         String id = Backup.newId(at);
         return new Backup(
@@ -50,8 +75,8 @@ class BackupScheduleTest {
                 "",
                 Backup.Kind.scheduled,
                 at.toString(),
-                "1",
-                null,
+                String.valueOf(seq),
+                new Backup.Source("c1", "MariaDB 11.4.5", "", "1-0", "plain", null, List.of()),
                 "",
                 id + ".sql",
                 100,

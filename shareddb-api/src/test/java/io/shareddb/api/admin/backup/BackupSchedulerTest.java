@@ -9,6 +9,7 @@ import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
 import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.backup.store.TestCodecs;
+import io.shareddb.cluster.storage.ObservedAges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +38,32 @@ class BackupSchedulerTest {
         this.targetDirectory = targetDirectory;
         this.local = new DirectoryStore("node1", localDirectory);
         this.target = new TargetStore(new DirectoryObjects(targetDirectory, 0), TestCodecs.of("key"), () -> {});
+    }
+
+    @Test
+    void backupFromBeforeAStepDoesNotStopTheSchedule() {
+        BackupScheduler.Slot slot = new BackupScheduler.Slot(NOW);
+        AtomicInteger starts = new AtomicInteger();
+        slot.notice(NOW.plus(Duration.ofDays(30)), Duration.ZERO, NOW, 0);
+        slot.notice(NOW, Duration.ofDays(3), NOW.plusSeconds(5), 0);
+
+        slot.startIfDue(0, starts::incrementAndGet);
+        slot.startIfDue(Duration.ofMinutes(29).toNanos(), starts::incrementAndGet);
+        slot.startIfDue(Duration.ofMinutes(31).toNanos(), starts::incrementAndGet);
+
+        assertThat(starts).hasValue(2);
+    }
+
+    @Test
+    void backupOfADonorWhoseClockIsBehindIsNotRepeated() {
+        BackupScheduler.Slot slot = new BackupScheduler.Slot(NOW);
+        AtomicInteger starts = new AtomicInteger();
+        slot.startIfDue(0, starts::incrementAndGet);
+
+        slot.notice(NOW.minus(Duration.ofDays(1)), Duration.ZERO, NOW, 1);
+        slot.startIfDue(Duration.ofHours(1).toNanos(), starts::incrementAndGet);
+
+        assertThat(starts).hasValue(1);
     }
 
     @Test
@@ -108,10 +136,11 @@ class BackupSchedulerTest {
         Set<String> clusters = Set.of("c1", "former");
         BackupScheduler.deleteExpired(
                 new BackupSchedule(List.of(LocalTime.of(3, 0)), false, 1, Duration.ofDays(30), 1000),
+                "c1",
                 clusters,
                 backups,
                 base.map(backup -> new ContinuousArchive.Protection(backup, clusters)),
-                NOW);
+                new ObservedAges(local.directory().resolve("ages.json"), 0));
     }
 
     private Backup addOlder(String format, boolean uploaded) throws IOException {

@@ -276,8 +276,6 @@ class LogHistoryTest {
         HistoryFixture node = longHistory(3000);
         node.history.compact(3000, 1000);
         assertThat(node.history.firstSeq()).isBetween(2L, 1001L);
-        assertThat(node.history.indexBefore(Long.MIN_VALUE)).isZero();
-        assertThat(node.history.indexBefore(Long.MAX_VALUE)).isBetween(2000L, 4000L);
     }
 
     private HistoryFixture restart(HistoryFixture node) {

@@ -85,7 +85,7 @@ import io.shareddb.node.lifecycle.Closer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.time.Clock;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -302,8 +302,9 @@ public final class ClusterMember implements AutoCloseable {
                         config.nodeName() + "-disk",
                         idleDetector,
                         () -> checkFiles(layout)));
+        Path ages = layout.history().resolve("ages.json");
         storage = new StorageManager(
-                config.nodeName(), disk, config.storage(), retention, status, poller::statuses, Clock.systemUTC());
+                config.nodeName(), disk, config.storage(), retention, status, poller::statuses, ages, System::nanoTime);
     }
 
     private Optional<NodeHistory> openHistory(NodeConfig config, NodeLayout layout, Optional<ChangeDecoder> decoder)

@@ -50,11 +50,6 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
     }
 
     @Override
-    public long indexBefore(long millis) {
-        return history.indexBefore(millis);
-    }
-
-    @Override
     public void release(long seq, long lastIndex) {
         history.compact(seq, lastIndex);
     }
