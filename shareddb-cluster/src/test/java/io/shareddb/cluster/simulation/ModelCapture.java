@@ -61,6 +61,11 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
         this.writer = new EpochWriter<>(log, history, this);
     }
 
+    /** Returns the time of a clock that differs between leaders, and that steps by days in both directions. */
+    private long wallMillis() {
+        return Duration.ofDays((epoch + capturedCount / 20) % 3).toMillis() + capturedCount;
+    }
+
     /** Blocks until the engine has registered this capture and requires its acknowledgements. */
     void connect() {
         process.sleep(SimulatedProcess.micros(100 + random.nextInt(5_000)));
@@ -169,7 +174,7 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
             currentTransaction = null;
         }
         writer.add(
-                new Fragment(first, last, first ? current.transactionId() : "", first ? 1_000 : 0, bytes.flip()),
+                new Fragment(first, last, first ? current.transactionId() : "", first ? wallMillis() : 0, bytes.flip()),
                 last ? current.transactionId() : null);
         if (random.nextInt(3) > 0) {
             writer.flush();

@@ -80,7 +80,7 @@ class EngineFamilySelectionTest {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "secret"),
                 Map.of(Setting.DATA_DIR, node.directory().toString()));
-        String refusal = "(expected: format version 2). This version of Shared DB cannot read the directory";
+        String refusal = "(expected: format version 3). This version of Shared DB cannot read the directory";
 
         assertThatThrownBy(() -> NodeRuntime.start(config, role -> {})).hasMessageContaining(refusal);
         assertThatThrownBy(() -> Preflight.selectFamily(cluster, "")).hasMessageContaining(refusal);

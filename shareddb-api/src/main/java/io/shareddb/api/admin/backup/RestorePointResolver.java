@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -89,13 +90,19 @@ public final class RestorePointResolver {
         if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
             throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
         }
-        Callable<Long> search = () -> TransactionHistory.firstSeqSince(host.history(), time.toEpochMilli() + 1) - 1;
+        Callable<NavigableSet<Long>> search = () -> TransactionHistory.statesAt(host.history(), time.toEpochMilli());
         long last = host.history().committed().seq();
-        long seq = readOnSeparateThread(search);
-        if (seq >= last) {
+        NavigableSet<Long> states = readOnSeparateThread(search);
+        if (states.last() >= last || last < host.history().firstSeq()) {
             awaitCaptured();
-            seq = readOnSeparateThread(search);
+            states = readOnSeparateThread(search);
         }
+        if (states.size() > 1) {
+            throw notCovered(
+                    text + " is ambiguous, because a clock was set back; use a sequence number, such as one of "
+                            + states.tailSet(0L));
+        }
+        long seq = states.first();
         if (seq < host.history().firstSeq()) {
             throw notCovered("the transaction history starts after " + text);
         }

@@ -166,7 +166,9 @@ public final class HistoryEndpoints implements EndpointGroup {
         Period period = period(request);
         long before = request.query("before").map(HistoryEndpoints::parseSeq).orElse(Long.MAX_VALUE);
         if (request.query("to").isPresent()) {
-            before = Math.min(before, localHistory.firstSeqSince(period.to().toEpochMilli()));
+            before = Math.min(
+                    before,
+                    localHistory.statesAt(period.to().toEpochMilli() - 1).last() + 1);
         }
         Set<String> missing = new TreeSet<>();
         TransactionHistory.Selection selection = request.query("account")

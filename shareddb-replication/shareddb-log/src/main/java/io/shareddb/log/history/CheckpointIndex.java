@@ -191,6 +191,10 @@ final class CheckpointIndex implements AutoCloseable {
                 .findFirst();
     }
 
+    synchronized List<Checkpoint> all() {
+        return List.copyOf(checkpoints);
+    }
+
     /** Caches an epoch header that was read from the log. */
     synchronized void cacheHeader(EpochHeader header) {
         headers.putIfAbsent(GenerationKey.of(header), header);

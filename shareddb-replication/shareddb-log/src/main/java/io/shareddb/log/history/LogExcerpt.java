@@ -21,7 +21,7 @@ import java.util.List;
  * the same entries, so excerpts from different nodes fit together. Immutable.
  *
  * <pre>
- * int&lt;1&gt; version, 2 | 7 x int&lt;8&gt; {@link Span} | block: {@link SnapshotMetadata} | one block per entry
+ * int&lt;1&gt; version, 3 | 8 x int&lt;8&gt; {@link Span} | block: {@link SnapshotMetadata} | one block per entry
  * block: int&lt;4&gt; length | bytes
  * </pre>
  *
@@ -31,7 +31,7 @@ public final class LogExcerpt {
     /** The size at which an excerpt ends. Its last entry may exceed this size. */
     static final int MAX_BYTES = 4 << 20;
 
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     private static final int MAX_READ_BYTES = 4 * MAX_BYTES;
 
     private final Span span;
@@ -46,8 +46,9 @@ public final class LogExcerpt {
      * @param startSeq the last transaction before the excerpt, or {@link #WITHIN_TRANSACTION}
      * @param lastSeq the last transaction that is complete at the end of the excerpt
      * @param lastMillis the capture time of that transaction, in milliseconds since 1970
+     * @param setbackSeq the {@link Checkpoint#setbackSeq} at the end of the excerpt
      */
-    public record Span(LogMark start, LogMark end, long startSeq, long lastSeq, long lastMillis) {
+    public record Span(LogMark start, LogMark end, long startSeq, long lastSeq, long lastMillis, long setbackSeq) {
         /** The start of an excerpt that continues a large transaction. A replay cannot begin there. */
         public static final long WITHIN_TRANSACTION = -1;
 
@@ -67,13 +68,6 @@ public final class LogExcerpt {
     /** A state of the data: a transaction, and its capture time in milliseconds since 1970. */
     public record Moment(long seq, long millis) {}
 
-    /**
-     * The state at a time.
-     *
-     * @param beforeGap whether the engine's own log lost transactions between that state and the next one
-     */
-    public record Lookup(Moment moment, boolean beforeGap) {}
-
     private record Entry(Position position, ByteBuffer payload) implements LogEntry {}
 
     LogExcerpt(Span span, byte[] state, List<byte[]> payloads) {
@@ -92,6 +86,7 @@ public final class LogExcerpt {
         Span span = new Span(
                 new LogMark(in.readLong(), in.readLong()),
                 new LogMark(in.readLong(), in.readLong()),
+                in.readLong(),
                 in.readLong(),
                 in.readLong(),
                 in.readLong());
@@ -127,6 +122,7 @@ public final class LogExcerpt {
         out.writeLong(span.startSeq());
         out.writeLong(span.lastSeq());
         out.writeLong(span.lastMillis());
+        out.writeLong(span.setbackSeq());
         writeBlock(out, state);
         for (byte[] payload : payloads) {
             writeBlock(out, payload);
@@ -142,27 +138,26 @@ public final class LogExcerpt {
         return span;
     }
 
-    /**
-     * Finds the state before this excerpt's first transaction that was captured after {@code millis}. The result is
-     * later than {@code millis} if even the state before the excerpt is.
-     */
-    public Lookup lookUp(long millis, Collection<? extends PositionCodec> codecs) {
+    /** Adds this excerpt's states to {@code search}, and returns those after which the engine's own log has a gap. */
+    public List<Moment> addTo(TimeSearch search, Collection<? extends PositionCodec> codecs) {
         TransactionSequencer sequencer = SnapshotMetadata.read(state(), new PositionCodecs(codecs));
         Moment moment = new Moment(sequencer.seq(), sequencer.commitPoint().timestampMillis());
+        search.add(moment.seq(), moment.millis());
+        List<Moment> beforeGaps = new ArrayList<>();
         List<LoggedTransaction> completed = new ArrayList<>();
         for (long index = span.firstIndex(); index <= span.lastIndex(); index++) {
             EnginePosition before = sequencer.commitPoint().position();
             sequencer.apply(entry(index), completed::add);
             for (LoggedTransaction transaction : completed) {
-                if (transaction.timestampMillis() > millis) {
-                    return new Lookup(
-                            moment, !before.leadsTo(sequencer.commitPoint().position()));
+                if (!before.leadsTo(sequencer.commitPoint().position())) {
+                    beforeGaps.add(moment);
                 }
                 moment = new Moment(transaction.seq(), transaction.timestampMillis());
+                search.add(moment.seq(), moment.millis());
             }
             completed.clear();
         }
-        return new Lookup(moment, false);
+        return beforeGaps;
     }
 
     /** Returns whether the entries lead to {@code mark}, whose index must be within the span or directly before it. */

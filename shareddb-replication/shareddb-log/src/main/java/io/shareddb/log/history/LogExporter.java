@@ -110,7 +110,8 @@ public final class LogExporter implements AutoCloseable {
                         end.mark(),
                         startSeq,
                         end.seq(),
-                        end.timestampMillis()),
+                        end.timestampMillis(),
+                        sequencer.checkpoint().setbackSeq()),
                 state,
                 payloads);
         firstIndex = sequencer.nextIndex();

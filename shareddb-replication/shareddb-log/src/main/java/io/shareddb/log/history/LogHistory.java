@@ -456,8 +456,8 @@ public final class LogHistory implements ReadableHistory, LogListener, AutoClose
     }
 
     /**
-     * Returns the sequence number after which a search for {@code millis} since 1970 can start. No retained transaction
-     * up to that number was captured at or after that time. The result is not less than {@link #firstSeq} - 1.
+     * Returns the sequence number after which a search for {@code millis} since 1970 can start, unless a clock was
+     * set back; only {@link TimeSearch} allows for that. The result is not less than {@link #firstSeq} - 1.
      */
     public long seqBefore(long millis) {
         long checkpointSeq = index.findLast(checkpoint -> checkpoint.timestampMillis() < millis, log.firstIndex())
@@ -466,14 +466,9 @@ public final class LogHistory implements ReadableHistory, LogListener, AutoClose
         return Math.max(checkpointSeq, firstSeq() - 1);
     }
 
-    /**
-     * Returns the index of the last log entry that is known to be older than {@code millis} since 1970, or 0 if there
-     * is none.
-     */
-    public long indexBefore(long millis) {
-        return index.findLast(checkpoint -> checkpoint.timestampMillis() < millis, log.firstIndex())
-                .map(checkpoint -> checkpoint.nextIndex() - 1)
-                .orElse(0L);
+    /** Returns the checkpoints, oldest first. The first ones may precede the retained log. */
+    public List<Checkpoint> checkpoints() {
+        return index.all();
     }
 
     /**

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * Serializes the state of the transaction history between two entries, which the log stores as its snapshot.
  *
  * <pre>
- * int&lt;1&gt; layout version: 2 | {@link Checkpoint} | int&lt;1&gt; an epoch is open | if so: {@link EpochHeader}
+ * int&lt;1&gt; layout version: 3 | {@link Checkpoint} | int&lt;1&gt; an epoch is open | if so: {@link EpochHeader}
  * int&lt;1&gt; a transaction is incomplete | if so: text id, int&lt;8&gt; timestamp, int&lt;8&gt; bytes so far
  * </pre>
  */
 final class SnapshotMetadata {
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
     private SnapshotMetadata() {}
 

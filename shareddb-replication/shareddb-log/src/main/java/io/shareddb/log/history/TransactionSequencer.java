@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class TransactionSequencer {
+    /** A timestamp that precedes its predecessor by at most this much is ordinary skew, and is raised to it. */
+    private static final long MAX_SKEW_MILLIS = 2_000;
+
     private final PositionCodecs codecs;
 
     private long nextIndex;
@@ -36,6 +39,7 @@ final class TransactionSequencer {
     private long generation;
     private long nextBatch;
     private long timestampMillis;
+    private long setbackSeq;
     private EnginePosition position;
     private @Nullable PositionCodec codec;
     private @Nullable EpochHeader header;
@@ -60,6 +64,7 @@ final class TransactionSequencer {
         this.generation = checkpoint.generation();
         this.nextBatch = checkpoint.nextBatch();
         this.timestampMillis = checkpoint.timestampMillis();
+        this.setbackSeq = checkpoint.setbackSeq();
         this.header = header;
         if (header == null) {
             this.position = InitialPosition.POSITION;
@@ -132,7 +137,9 @@ final class TransactionSequencer {
             PartialTransaction complete = partialTransaction;
             partialTransaction = null;
             seq++;
-            timestampMillis = complete.timestampMillis();
+            long captured = complete.timestampMillis();
+            setbackSeq = captured < timestampMillis - MAX_SKEW_MILLIS ? seq : setbackSeq;
+            timestampMillis = setbackSeq == seq ? captured : Math.max(timestampMillis, captured);
             lastId = complete.transactionId();
             position = position.plus(complete.transactionId());
             transactions.accept(new LoggedTransaction(
@@ -170,6 +177,7 @@ final class TransactionSequencer {
                 generation,
                 nextBatch,
                 timestampMillis,
+                setbackSeq,
                 position.text(),
                 lastId == null ? "" : lastId.text(),
                 digest);

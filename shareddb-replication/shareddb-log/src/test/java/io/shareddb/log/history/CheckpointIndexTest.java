@@ -16,7 +16,8 @@ class CheckpointIndexTest {
     Path directory;
 
     private static Checkpoint checkpoint(long nextIndex) {
-        return new Checkpoint(nextIndex, nextIndex, 4, 1, 1, 1000, "0-1-" + nextIndex, "0-1-" + nextIndex, -nextIndex);
+        return new Checkpoint(
+                nextIndex, nextIndex, 4, 1, 1, 1000, 7, "0-1-" + nextIndex, "0-1-" + nextIndex, -nextIndex);
     }
 
     @Test

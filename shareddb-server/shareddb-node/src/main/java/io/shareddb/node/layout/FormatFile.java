@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /**
- * Records the format version and the engine family of a data directory, in one line such as {@code 2 mysql}. A node of
+ * Records the format version and the engine family of a data directory, in one line such as {@code 3 mysql}. A node of
  * another version or family could not read the files, and might replace them as damaged. Stateless.
  */
 public final class FormatFile {
     /** Increases with each incompatible change to the files of a node. */
-    private static final String VERSION = "2";
+    private static final String VERSION = "3";
 
     private FormatFile() {}
 

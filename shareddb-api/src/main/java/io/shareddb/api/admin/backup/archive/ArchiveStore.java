@@ -74,8 +74,15 @@ final class ArchiveStore {
      * @param completeMillis the time up to which the archive has every commit, in milliseconds since 1970
      * @param writtenMillis the time of writing, which shows that the cluster runs
      * @param heartbeatMillis the longest interval between two heads of a running cluster
+     * @param abandoned the IDs of the backups whose history the cluster has left, as by a return to old disks
      */
-    record Head(Owner owner, StoredExcerpt last, long completeMillis, long writtenMillis, long heartbeatMillis) {
+    record Head(
+            Owner owner,
+            StoredExcerpt last,
+            long completeMillis,
+            long writtenMillis,
+            long heartbeatMillis,
+            List<String> abandoned) {
         LogMark mark() {
             return last.span().end();
         }

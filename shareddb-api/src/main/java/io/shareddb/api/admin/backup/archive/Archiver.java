@@ -2,9 +2,11 @@ package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.api.admin.backup.archive.ArchiveGate.Permit;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
+import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.log.history.LogExporter;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ final class Archiver implements AutoCloseable {
     private int runs; // This field and those below are confined to the archiver's thread.
     private @Nullable LogExporter exporter;
     private @Nullable Future<Long> barrier;
+    private List<String> abandoned = List.of();
 
     /** The outcome of the last round. Its {@code nanos} are from {@link ArchiveHost#nanoTime}. */
     sealed interface State {}
@@ -89,7 +92,7 @@ final class Archiver implements AutoCloseable {
 
     /** Returns whether a commit may have waited for longer than the promised delay. */
     boolean isLate() {
-        return host.millis() - caughtUpMillis > delay.toMillis();
+        return Math.abs(host.millis() - caughtUpMillis) > delay.toMillis();
     }
 
     /** Makes the next step write an excerpt, even an empty one. */
@@ -171,6 +174,7 @@ final class Archiver implements AutoCloseable {
             state = state instanceof Confirmed ? new Starting() : state;
             closeExporter();
             permit.renewOwner();
+            abandoned = findAbandoned(permit.owner.cluster());
         }
         if (exporter == null) {
             exporter = host.history()
@@ -195,7 +199,7 @@ final class Archiver implements AutoCloseable {
                 .filter(millis -> millis <= nowMillis)
                 .max()
                 .orElse(0);
-        Head head = new Head(permit.owner, last, completeMillis, nowMillis, delay.toMillis());
+        Head head = new Head(permit.owner, last, completeMillis, nowMillis, delay.toMillis(), abandoned);
         permit.put(head);
         for (StoredExcerpt excerpt : excerpts) { // The target may have been unmounted or rolled back in between.
             if (!store.exists(permit.generation, excerpt)) {
@@ -204,6 +208,17 @@ final class Archiver implements AutoCloseable {
         }
         caughtUpMillis = completeMillis; // An idle log proves nothing if it has just failed to catch up.
         state = new Confirmed(permit.generation, head, runs, current, startNanos);
+    }
+
+    private List<String> findAbandoned(String cluster) throws IOException, InterruptedException {
+        List<String> ids = new ArrayList<>();
+        for (Backup backup : store.target().inventory().of(cluster)) {
+            LogMark.Relation relation = host.relationTo(backup.mark());
+            if (relation == LogMark.Relation.AHEAD || relation == LogMark.Relation.DIVERGED) {
+                ids.add(backup.id());
+            }
+        }
+        return ids;
     }
 
     /** Uploads excerpts and adds them to the list, which is not empty afterwards. Returns false if more remain. */

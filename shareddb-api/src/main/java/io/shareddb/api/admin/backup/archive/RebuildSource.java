@@ -14,9 +14,9 @@ import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.log.history.LogExcerpt;
 import io.shareddb.log.history.LogExcerpt.Moment;
 import io.shareddb.log.history.LogExcerpt.Span;
+import io.shareddb.log.history.TimeSearch;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.LogMark;
 import io.shareddb.log.position.PositionCodec;
@@ -24,10 +24,12 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class RebuildSource {
     private static final Logger log = LoggerFactory.getLogger(RebuildSource.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    private static final String AMBIGUOUS = "a clock was set back, so that time is ambiguous; use a sequence number";
     /** A wrong address looks like an outage, so the first accesses give up at last. A started rebuild never does. */
     private static final int FIRST_ATTEMPTS = 60;
 
@@ -246,6 +249,12 @@ public final class RebuildSource {
             Instant time = requested.time();
             int generation =
                     newest(owners, owner -> !time.isBefore(Instant.ofEpochMilli(owner.sinceMillis())), time.toString());
+            for (int older : owners.keySet()) {
+                if (older < generation
+                        && store.findHead(older).map(Head::completeMillis).orElse(0L) > time.toEpochMilli()) {
+                    throw new RebuildException(AMBIGUOUS + " of generation " + older + " or " + generation);
+                }
+            }
             return atTime(time, examineWithBackup(generation, owners));
         }
         Contents newest = examineWithBackup(owners.keySet().iterator().next(), owners);
@@ -331,11 +340,11 @@ public final class RebuildSource {
     private RebuildPoint latest(Contents contents) throws IOException {
         Head head = requireHead(contents);
         Span end = contents.survey().main().map(Chain::last).orElse(head.last().span());
-        // A backup that is ahead of the log, but older than the head, belongs to a history that the cluster has left.
+
         return contents.survey().seeds().stream()
                 .filter(seed -> seed.lastSeq() >= end.lastSeq()
                         && seed.mark().index() > end.lastIndex()
-                        && seed.time().toEpochMilli() > head.writtenMillis())
+                        && !head.abandoned().contains(seed.id()))
                 .findFirst()
                 .map(seed -> contents.point(seed.lastSeq(), seed.mark()))
                 .orElseGet(() -> contents.point(end.lastSeq(), end.end()));
@@ -353,13 +362,12 @@ public final class RebuildSource {
         long millis = time.toEpochMilli();
         long firstLaterSeq = Long.MAX_VALUE;
         for (Chain chain : contents.survey().chains()) {
-            if (chain.last().lastMillis() > millis && chain.firstSeq() != Long.MAX_VALUE) {
-                Moment moment = lookUp(millis, chain, contents);
-                if (moment.millis() <= millis) {
-                    return contents.point(moment.seq(), chain.last().end());
-                }
-                firstLaterSeq = Math.min(firstLaterSeq, moment.seq());
-            } else if (chain.last().lastMillis() <= millis && contents.survey().containsTip(chain)) {
+            long seq = lookUp(millis, chain, contents);
+            if (seq < 0) {
+                firstLaterSeq = Math.min(firstLaterSeq, chain.firstSeq());
+            } else if (seq < chain.last().lastSeq()) {
+                return contents.point(seq, chain.last().end());
+            } else if (contents.survey().containsTip(chain)) {
                 Head head = requireHead(contents);
                 if (millis <= head.completeMillis()
                         && head.last().span().lastSeq() <= chain.last().lastSeq()) {
@@ -372,38 +380,48 @@ public final class RebuildSource {
                 contents.lastPointBefore(firstLaterSeq, time));
     }
 
-    /** Returns the state before the chain's first transaction after {@code millis}. */
-    private Moment lookUp(long millis, Chain chain, Contents contents) throws IOException {
-        List<StoredExcerpt> rest = contents.survey().excerptsAfter(0, chain).stream()
-                .dropWhile(excerpt -> excerpt.span().lastMillis() <= millis)
-                .toList();
-        StoredExcerpt later = rest.get(0);
-        long rivalSeq = rest.stream()
-                .map(StoredExcerpt::span)
-                .filter(span -> span.lastMillis() <= millis)
-                .mapToLong(Span::lastSeq)
-                .max()
-                .orElse(0);
-        if (rivalSeq > 0) {
-            throw new RebuildException("a clock was set back after transaction "
-                    + later.span().lastSeq() + ", so that time is ambiguous; use a sequence number, such as REBUILD_AT="
-                    + contents.generation() + ":" + rivalSeq);
+    /** Returns the chain's last transaction at {@code millis}, or -1 if the chain starts later. */
+    private long lookUp(long millis, Chain chain, Contents contents) throws IOException {
+        TimeSearch search = new TimeSearch(millis);
+        List<Moment> beforeGaps = new ArrayList<>();
+        List<StoredExcerpt> excerpts = chain.firstSeq() == Long.MAX_VALUE
+                ? List.of()
+                : contents.survey().excerptsAfter(0, chain);
+        for (StoredExcerpt excerpt : excerpts) {
+            Span span = excerpt.span();
+            try {
+                if (search.mustRead(span.lastMillis(), span.setbackSeq())) {
+                    beforeGaps.addAll(store.read(contents.generation(), excerpt).addTo(search, families));
+                }
+            } catch (DamagedObjectException e) {
+                throw examine(
+                                contents.generation(),
+                                new Exclusions(Map.of(), Map.of(excerpt, String.valueOf(e.getMessage()))))
+                        .refuse(span.lastSeq(), "the archive lacks the log of " + Instant.ofEpochMilli(millis));
+            }
+            search.add(span.lastSeq(), span.lastMillis());
         }
-        LogExcerpt.Lookup found;
-        try {
-            found = store.read(contents.generation(), later).lookUp(millis, families);
-        } catch (DamagedObjectException e) {
-            throw examine(
-                            contents.generation(),
-                            new Exclusions(Map.of(), Map.of(later, String.valueOf(e.getMessage()))))
-                    .refuse(later.span().lastSeq(), "the archive lacks the log of " + Instant.ofEpochMilli(millis));
+        NavigableSet<Long> states = search.finish(store.findHead(contents.generation())
+                .filter(head -> head.last().span().lastSeq() >= chain.last().lastSeq())
+                .map(Head::writtenMillis)
+                .orElse(Long.MAX_VALUE));
+        for (Chain other : contents.survey().chains()) { // The log before a gap may cover the same time.
+            if (other.last().lastSeq() < states.first() && other.last().lastMillis() > millis) {
+                states.add(other.last().lastSeq());
+            }
         }
-        if (found.beforeGap()) {
-            throw contents.refuse(
-                    "the engine's own log had a gap at " + Instant.ofEpochMilli(millis),
-                    Optional.of(contents.describe(found.moment())));
+        if (states.size() > 1) {
+            throw new RebuildException(AMBIGUOUS + " of " + states.tailSet(0L) + ", as in REBUILD_AT="
+                    + contents.generation() + ":" + states.last());
         }
-        return found.moment();
+        for (Moment moment : beforeGaps) {
+            if (states.contains(moment.seq())) {
+                throw contents.refuse(
+                        "the engine's own log had a gap at " + Instant.ofEpochMilli(millis),
+                        Optional.of(contents.describe(moment)));
+            }
+        }
+        return states.first();
     }
 
     ArchiveStore store() {

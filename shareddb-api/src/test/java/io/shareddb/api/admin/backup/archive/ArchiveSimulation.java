@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * One seeded schedule of the real archiver, gate, retention and rebuild, on one thread and a manual clock. Requests to
  * the target fail and hang. The target loses objects, is unmounted and is rolled back. The cluster changes its leader
  * and its key, drops its log, returns to old disks, and is replaced. A request hangs by running the rest of the
- * simulation, so every other event can happen between two requests.
+ * simulation, so every other event can happen between two requests. In half of the schedules, the wall clock steps
+ * in both directions, and a rebuild may then refuse a time.
  *
  * <ol>
  *   <li>A rebuild fails, or gives a state that one history has had.
@@ -57,6 +58,7 @@ final class ArchiveSimulation implements AutoCloseable {
     private static final Duration DELAY = Duration.ofSeconds(10);
     private static final int TICK_MILLIS = 2500;
     private static final int EVENTS = 40;
+    private static final long CLOCK_STEP_MILLIS = Duration.ofHours(17).toMillis();
     private static final int ROUND_SECONDS = 25;
     private static final int LISTING_SECONDS = 75;
     // The codecs are shared, because they derive their keys slowly.
@@ -76,7 +78,9 @@ final class ArchiveSimulation implements AutoCloseable {
     private final List<Node> nodes = new ArrayList<>();
     private BackupCodec codec;
     private Node leader;
-    private long now = 1_000_000;
+    private long now = Duration.ofDays(100).toMillis();
+    private final boolean clockSteps;
+    private long clockError;
     private long trustedFrom;
     private long outageEnd;
     private int faultsPerMille;
@@ -91,6 +95,7 @@ final class ArchiveSimulation implements AutoCloseable {
     ArchiveSimulation(long seed, Path directory) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.directory = directory;
+        this.clockSteps = seed % 2 == 0;
         this.codec = random.nextInt(6) == 0 ? OLD_KEY : PLAIN;
         this.faultsPerMille = random.nextInt(3) * 4;
         this.leader = new Node(newCluster(null));
@@ -106,6 +111,7 @@ final class ArchiveSimulation implements AutoCloseable {
             }
         }
         faultsPerMille = 0;
+        clockError = clockSteps ? 3 * CLOCK_STEP_MILLIS : 0; // No timestamp remains in the future.
         leader.history.finish();
         objects.setMounted(true);
         checkAnyRebuild();
@@ -162,10 +168,15 @@ final class ArchiveSimulation implements AutoCloseable {
                 cause(
                         "a day",
                         () -> now += running.isEmpty() ? Duration.ofDays(1).toMillis() : 0);
+            case 32, 33, 34 ->
+                cause("clock step", () -> {
+                    clockError = clockSteps ? random.nextInt(-2, 3) * CLOCK_STEP_MILLIS : 0;
+                    trace.append(clockError);
+                });
             case 26, 27 -> cause("drill", this::checkAnyRebuild);
             case 28, 29, 30 ->
                 cause("slow commit", () -> {
-                    history.begin(new Commit("t" + ++counter, ++now));
+                    history.begin(new Commit("t" + ++counter, ++now, now + clockError));
                     runFor(random.nextInt(6));
                     history.finish();
                 });
@@ -191,7 +202,7 @@ final class ArchiveSimulation implements AutoCloseable {
     }
 
     private void commit(SimulatedHistory history) {
-        history.begin(new Commit("t" + ++counter, ++now));
+        history.begin(new Commit("t" + ++counter, ++now, now + clockError));
         history.finish();
     }
 
@@ -293,16 +304,33 @@ final class ArchiveSimulation implements AutoCloseable {
         long millis = List.of(from, to, random.nextLong(from, to + 1)).get(random.nextInt(3));
         long seq = random.nextLong(Long.parseLong(status.fromSeq()), toSeq + 1);
         switch (random.nextInt(3)) {
-            case 0 ->
-                assertThat(rebuild(new RequestedState.AtTime(Instant.ofEpochMilli(millis)), key))
-                        .as("the data at %d", millis)
-                        .isEqualTo(history.dataAt(history.seqAt(millis)));
+            case 0 -> checkTime(millis, status, key);
             case 1 ->
                 assertThat(rebuild(new RequestedState.AtSeq(Optional.empty(), seq), key))
                         .isEqualTo(history.dataAt(seq));
             default -> assertThat(rebuild(new RequestedState.Latest(), key)).startsWith(history.dataAt(toSeq));
         }
         rebuiltClaims++;
+    }
+
+    private void checkTime(long millis, ArchiveStatus status, BackupCodec key) {
+        SimulatedHistory history = leader.history;
+        RequestedState at = new RequestedState.AtTime(Instant.ofEpochMilli(millis));
+        if (!clockSteps) {
+            assertThat(rebuild(at, key)).as("the data at %d", millis).isEqualTo(history.dataAt(history.seqAt(millis)));
+            return;
+        }
+        try {
+            String data = rebuild(at, key);
+            for (Commit commit :
+                    history.commits.subList(Integer.parseInt(status.fromSeq()), Integer.parseInt(status.toSeq()))) {
+                assertThat(data.contains(commit.text() + ";"))
+                        .as("%s is in the data at %d", commit, millis)
+                        .isEqualTo(commit.timestamp() <= millis);
+            }
+        } catch (RebuildException e) {
+            assertThat(e).hasMessageContaining("ambiguous");
+        }
     }
 
     private void checkAnyRebuild() {
@@ -420,7 +448,7 @@ final class ArchiveSimulation implements AutoCloseable {
 
         @Override
         public long millis() {
-            return now;
+            return now + clockError;
         }
 
         @Override

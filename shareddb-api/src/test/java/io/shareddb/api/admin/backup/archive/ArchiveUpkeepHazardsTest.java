@@ -70,6 +70,20 @@ class ArchiveUpkeepHazardsTest {
     }
 
     @Test
+    void wrongTimestampWithinAnExcerptIsNoticed() throws Exception {
+        String before = target.now().minusSeconds(6).toString();
+        target.advanceClock(Duration.ofHours(2));
+        node.commit();
+        target.advanceClock(Duration.ofHours(-2));
+        node.commit();
+        String after = target.now().toString();
+        node.commitAndArchive(2);
+
+        assertThatThrownBy(() -> resolve(after)).hasMessageContainingAll("is ambiguous", "[4, 6]");
+        assertThat(resolve(before)).isEqualTo(3);
+    }
+
+    @Test
     void commitWithAClockAheadDoesNotShortenARebuild() throws Exception {
         target.advanceClock(Duration.ofHours(2));
         node.commit();

@@ -14,6 +14,7 @@ import io.shareddb.log.position.FakeCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +71,7 @@ class RebuildSourceTest {
     @Test
     void backupThatIsAheadOfTheLogIsTheLatestState() throws Exception {
         node.commit();
+        node.clockError = Duration.ofHours(-2); // The clock of the donor does not matter.
         target.backUp(node);
 
         assertThat(rebuild("latest")).containsExactly("backup of 4");

@@ -21,8 +21,8 @@ final class SimulatedHistory {
     private long batches;
     private @Nullable Commit unfinished;
 
-    /** A transaction. Its text is unique among all histories. */
-    record Commit(String text, long millis) {}
+    /** A transaction. Its text is unique among all histories. Its timestamp may differ from its true time. */
+    record Commit(String text, long millis, long timestamp) {}
 
     SimulatedHistory(Membership membership, Path directory) {
         this.membership = membership;
@@ -58,7 +58,7 @@ final class SimulatedHistory {
                     true,
                     false,
                     "a-" + (history.commits.size() + 1),
-                    commit.millis(),
+                    commit.timestamp(),
                     StandardCharsets.UTF_8.encode(commit.text())));
         });
     }

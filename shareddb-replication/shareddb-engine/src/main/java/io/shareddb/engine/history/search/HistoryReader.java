@@ -2,12 +2,15 @@ package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.log.history.Checkpoint;
 import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TimeSearch;
 import io.shareddb.log.history.TransactionCursor;
 import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +79,26 @@ final class HistoryReader implements AutoCloseable {
             seq++;
         }
         return Math.min(seq, last + 1);
+    }
+
+    /** Returns the result of a {@link TimeSearch} in the retained transactions. */
+    NavigableSet<Long> statesAt(long millis, long nowMillis) throws InterruptedException {
+        TimeSearch search = new TimeSearch(millis);
+        long seq = history.firstSeq();
+        long last = history.committed().seq();
+        for (Checkpoint end : history.checkpoints()) {
+            if (seq <= end.seq() && end.seq() <= last) {
+                for (; seq < end.seq() && search.mustRead(end.timestampMillis(), end.setbackSeq()); seq++) {
+                    search.add(seq, timestampMillis(seq));
+                }
+                search.add(end.seq(), end.timestampMillis());
+                seq = end.seq() + 1;
+            }
+        }
+        for (; seq <= last; seq++) {
+            search.add(seq, timestampMillis(seq));
+        }
+        return search.finish(nowMillis);
     }
 
     private long timestampMillis(long seq) throws InterruptedException {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +115,8 @@ public final class TransactionHistory {
         long deadline = System.nanoTime() + timeout.toNanos();
         Candidates candidates = new Candidates(index, IndexTerms.forFilter(filter, decoder));
         List<TransactionOverview> found = new ArrayList<>();
-        long oldest = Math.max(firstSeq(), history.seqBefore(fromMillis) + 1);
+        long oldest = Math.max(
+                firstSeq(), fromMillis <= 0 ? 0 : statesAt(fromMillis - 1).first() + 1);
         long end = Math.min(beforeSeq, lastSeq() + 1);
         long examined = 0;
         try (HistoryReader reader = new HistoryReader(history, index)) {
@@ -160,20 +162,17 @@ public final class TransactionHistory {
         return System.nanoTime() - deadline > 0;
     }
 
-    /**
-     * Returns the sequence number of the first transaction that was committed at or after {@code timestampMillis}
-     * (since 1970), or {@link #lastSeq} plus one if there is none.
-     */
-    public long firstSeqSince(long timestampMillis) throws InterruptedException {
+    /** Returns each transaction that may have been the last one at {@code millis} since 1970, or -1 for none. */
+    public NavigableSet<Long> statesAt(long millis) throws InterruptedException {
         try (HistoryReader reader = new HistoryReader(history, index)) {
-            return reader.firstSeqSince(firstSeq(), timestampMillis);
+            return reader.statesAt(millis, Long.MAX_VALUE);
         }
     }
 
-    /** Searches {@code history} like {@link #firstSeqSince(long)}. This lookup needs no decoder. */
-    public static long firstSeqSince(LogHistory history, long timestampMillis) throws InterruptedException {
+    /** Searches {@code history} like {@link #statesAt(long)}, but also distrusts timestamps in the future. */
+    public static NavigableSet<Long> statesAt(LogHistory history, long millis) throws InterruptedException {
         try (HistoryReader reader = new HistoryReader(history, null)) {
-            return reader.firstSeqSince(history.firstSeq(), timestampMillis);
+            return reader.statesAt(millis, System.currentTimeMillis());
         }
     }
 
