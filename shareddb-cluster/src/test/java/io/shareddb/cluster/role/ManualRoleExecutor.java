@@ -24,9 +24,6 @@ final class ManualRoleExecutor implements RoleExecutor {
     /** The time that passes before each blocking job runs. */
     Duration jobDelay = Duration.ZERO;
 
-    /** The amount by which this node's wall clock is ahead. */
-    Duration clockSkew = Duration.ZERO;
-
     @Override
     public void execute(Runnable task) {
         tasks.add(new Task(nowNanos, nextSequence++, task));
@@ -85,11 +82,6 @@ final class ManualRoleExecutor implements RoleExecutor {
     @Override
     public long nanoTime() {
         return nowNanos;
-    }
-
-    @Override
-    public long currentTimeMillis() {
-        return nowNanos / 1_000_000 + clockSkew.toMillis();
     }
 
     @Override

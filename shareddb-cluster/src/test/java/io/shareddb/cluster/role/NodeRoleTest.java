@@ -573,7 +573,8 @@ class NodeRoleTest {
         node.engine.applied = "0-1-1";
         node.start();
         assertThat(node.role.progress().seq()).isEqualTo(1);
-        assertThat(node.role.progress().lagSeconds()).isGreaterThanOrEqualTo(0);
+        double lag = node.role.progress().lagSeconds();
+        assertThat(lag).as("the backlog spans one second on the leader's clock").isGreaterThanOrEqualTo(1);
         node.engine.catchesUp = true;
         node.engine.apply();
         node.executor.advance(Duration.ofMillis(300));

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests each decision of {@link ReplicaSetRole} to delete data, or to start without it, on virtual time. The node under
@@ -81,10 +80,8 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
     }
 
     /** The history lags, and {@code c} lacks transaction 101, which this node acknowledged. */
-    @ParameterizedTest
-    @ValueSource(longs = {-86_400, -3, 0, 3, 86_400})
-    void clockSkewNeitherHastensNorDelaysTheWipe(long skewSeconds) {
-        executor.clockSkew = Duration.ofSeconds(skewSeconds);
+    @Test
+    void wipeWaitsForTheMarker() {
         begin(Cause.LOST_FILES);
         for (int seq = 2; seq <= 100; seq++) {
             history.commit("1-" + seq);

@@ -85,11 +85,6 @@ final class SimulatedRoleExecutor implements RoleExecutor {
     }
 
     @Override
-    public long currentTimeMillis() {
-        return time.nanos() / 1_000_000;
-    }
-
-    @Override
     public void close() {
         closed = true;
         tasks.clear();

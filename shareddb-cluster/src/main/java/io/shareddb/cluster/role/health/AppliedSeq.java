@@ -29,6 +29,8 @@ public final class AppliedSeq {
     private long lastSeq;
     private long waitingSeq; // The transaction whose timestamp is cached.
     private long waitingSinceMillis;
+    private long newestSeq;
+    private long newestSeenMillis;
 
     AppliedSeq(ReadableHistory history) {
         this.history = history;
@@ -36,7 +38,7 @@ public final class AppliedSeq {
 
     /**
      * Returns the progress at {@code position}. If the history does not contain that position, the last known sequence
-     * number is used.
+     * number is used. The time is monotonic, so the lag does not depend on the skew between this node and the leader.
      */
     Progress progressAt(EnginePosition position, long nowMillis) throws InterruptedException {
         CommitPoint committed = history.committed();
@@ -59,13 +61,18 @@ public final class AppliedSeq {
         if (lastSeq >= committed.seq()) {
             return 0;
         }
+        if (committed.seq() != newestSeq) {
+            newestSeq = committed.seq();
+            newestSeenMillis = nowMillis;
+        }
         long next = lastSeq + 1;
         if (next != waitingSeq) {
             try (TransactionCursor cursor = history.read(next)) {
                 TransactionRecord record = cursor.next(Duration.ZERO);
-                waitingSinceMillis = record == null ? committed.timestampMillis() : record.timestampMillis();
+                long backlogMillis = record == null ? 0 : committed.timestampMillis() - record.timestampMillis();
+                waitingSinceMillis = newestSeenMillis - Math.max(0, backlogMillis);
             } catch (IllegalStateException e) { // Retention has dropped the transaction.
-                waitingSinceMillis = committed.timestampMillis();
+                waitingSinceMillis = newestSeenMillis;
             }
             waitingSeq = next;
         }

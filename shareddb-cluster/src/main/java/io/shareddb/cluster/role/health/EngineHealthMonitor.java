@@ -220,7 +220,7 @@ public final class EngineHealthMonitor {
         unansweredNanos += skippedNanos;
         inactiveNanos += skippedNanos;
         int generation = applierGeneration;
-        long nowMillis = executor.currentTimeMillis();
+        long nowMillis = executor.nanoTime() / 1_000_000;
         AppliedSeq applied = appliedSeq;
         executor.runBlocking(
                 () -> {

@@ -25,9 +25,6 @@ public interface RoleExecutor extends AutoCloseable {
     /** Returns the monotonic time in nanoseconds. */
     long nanoTime();
 
-    /** Returns the wall-clock time in milliseconds since 1970. */
-    long currentTimeMillis();
-
     /** Shuts down the threads and drops tasks that have not started. */
     @Override
     void close();

@@ -89,11 +89,6 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
     }
 
     @Override
-    public long currentTimeMillis() {
-        return System.currentTimeMillis();
-    }
-
-    @Override
     public void close() {
         roleThread.shutdown();
         jobThreads.shutdownNow();
