@@ -3,7 +3,6 @@ package io.shareddb.api.admin.check;
 import io.shareddb.api.admin.check.SelfCheck.RepairMode;
 import io.shareddb.api.admin.monitor.ClusterEvent;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
-import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.RepeatedTask;
@@ -15,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +32,7 @@ public final class CheckScheduler implements AutoCloseable {
     private final OperationRegistry operations;
     private final Clock clock;
     private final ScheduledExecutorService executor;
+    private volatile @Nullable Long startedNanos;
 
     /** Creates the scheduler and starts its threads. */
     public CheckScheduler(
@@ -109,11 +109,12 @@ public final class CheckScheduler implements AutoCloseable {
                 new OperationRegistry.OperationRequest(
                         SelfCheck.KIND, title, null, CheckCoordinator.COORDINATOR.name(), Optional.empty(), null),
                 progress -> check.run(repair ? RepairMode.FOLLOWERS : RepairMode.NONE, progress));
+        startedNanos = System.nanoTime();
     }
 
     /**
      * Returns whether {@code interval} has passed since the last check or, if there was none, since the oldest event.
-     * Events survive restarts and leader changes. Operations count too, because a cancelled check leaves no event.
+     * Events survive restarts and leader changes. Own starts count too, because a cancelled check leaves no event.
      */
     private boolean hasElapsed(Duration interval) {
         List<ClusterEvent> events = monitor.events(Integer.MAX_VALUE, Optional.empty());
@@ -125,12 +126,11 @@ public final class CheckScheduler implements AutoCloseable {
                 .filter(event -> !event.text().startsWith(DdlCheck.TITLE))
                 .findFirst()
                 .orElse(events.get(events.size() - 1));
-        Stream<String> starts = monitor.operations().stream()
-                .filter(operation -> operation.kind().equals(SelfCheck.KIND))
-                .map(Operation::startedAt);
-        return Stream.concat(Stream.of(last.at()), starts)
-                .map(Instant::parse)
-                .allMatch(clock.instant().minus(interval)::isAfter);
+        Long started = startedNanos;
+        Duration distance =
+                Duration.between(Instant.parse(last.at()), clock.instant()).abs(); // Clocks can go back.
+        return distance.compareTo(interval) > 0
+                && (started == null || System.nanoTime() - started > interval.toNanos());
     }
 
     @Override

@@ -89,6 +89,7 @@ final class EventLog {
             return false;
         }
         events.add(event);
+        lastMillis = Math.max(lastMillis, ClusterEvent.timestampMillis(event.id()));
         if (events.size() > MAX_EVENTS) {
             // Health depends on the last conclusive self-check, however old it is.
             boolean oldestIsLastCheck = events.get(0).isConclusiveCheck()
@@ -98,7 +99,7 @@ final class EventLog {
         return true;
     }
 
-    /** Returns a new event ID based on the current time. */
+    /** Returns a new event ID based on the current time, but after all known IDs even if a clock is wrong. */
     synchronized String nextId() {
         lastMillis = Math.max(clock.millis(), lastMillis + 1);
         return lastMillis + "-" + nodeId;

@@ -161,7 +161,9 @@ public final class AuditTrail implements RequestListener {
     private boolean isFirstInInterval(String key, Duration interval, Instant now) {
         synchronized (lastRecorded) {
             Instant last = lastRecorded.get(key);
-            if (last != null && last.plus(interval).isAfter(now)) {
+            if (last != null
+                    && !last.isAfter(now.plusSeconds(1))
+                    && last.plus(interval).isAfter(now)) {
                 return false;
             }
             lastRecorded.remove(key); // Reinsert the key so that it is evicted last.

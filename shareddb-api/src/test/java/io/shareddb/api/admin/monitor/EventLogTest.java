@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -33,6 +34,15 @@ class EventLogTest {
 
     private static List<String> texts(List<ClusterEvent> events) {
         return events.stream().map(ClusterEvent::text).toList();
+    }
+
+    @Test
+    void eventOfAClockThatWasAheadDoesNotStayTheNewest() {
+        addEvent(new EventLog(Optional.of(directory.resolve("a")), Clock.offset(NOON, Duration.ofDays(9)), "a"), "old");
+        EventLog log = open("a");
+        addEvent(log, "new");
+
+        assertThat(texts(log.newest(1, event -> true))).containsExactly("new");
     }
 
     @Test

@@ -30,8 +30,6 @@ public record CertificateFiles(Path certificate, Path key) {
     /** The validity is long, so that clients that pin a self-signed certificate rarely need to update it. */
     private static final Duration VALIDITY = Duration.ofDays(3650);
 
-    private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
-
     /**
      * The parsed content of the files.
      *
@@ -101,9 +99,11 @@ public record CertificateFiles(Path certificate, Path key) {
      */
     void generate(String name, List<String> hosts) throws IOException {
         KeyPair keys = CertificateIssuer.generateKeyPair();
-        Instant now = Instant.now();
+        // The validity starts in 1970, because the clock may be ahead.
         X509Certificate generated = CertificateIssuer.selfSigned(
-                keys, new CertificateIssuer.Content(name, hosts, now.minus(MAX_CLOCK_SKEW), now.plus(VALIDITY)));
+                keys,
+                new CertificateIssuer.Content(
+                        name, hosts, Instant.EPOCH, Instant.now().plus(VALIDITY)));
         try {
             write(key, pem("PRIVATE KEY", keys.getPrivate().getEncoded()), "rw-------");
             write(certificate, pem("CERTIFICATE", generated.getEncoded()), "rw-r--r--");
