@@ -6,6 +6,7 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.metadata.MetadataStore.LogoutRecords;
+import io.shareddb.log.io.ClockWatch;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -28,6 +29,7 @@ public final class BrowserSessions {
 
     private final AeadCipher cipher;
     private final Clock clock;
+    private final ClockWatch watch;
     private final LogoutRecords logouts;
     private final Map<String, Long> revoked = new ConcurrentHashMap<>(); // Maps a session's id to its expiry time.
     private volatile long confirmedNanos = System.nanoTime() - REFRESH_INTERVAL_NANOS;
@@ -36,6 +38,7 @@ public final class BrowserSessions {
         this.logouts = logouts;
         this.cipher = cipher;
         this.clock = clock;
+        this.watch = new ClockWatch(clock::millis, System::nanoTime);
     }
 
     public BrowserSession create(Caller.Login login) {
@@ -65,7 +68,8 @@ public final class BrowserSessions {
                 return Optional.empty();
             }
             BrowserSession session = ClusterJson.mapper().readValue(content.get(), BrowserSession.class);
-            return Optional.of(session).filter(candidate -> candidate.expiresMillis() > clock.millis());
+            long remaining = session.expiresMillis() - clock.millis(); // The issuer's clock may have been ahead.
+            return Optional.of(session).filter(candidate -> remaining > 0 && remaining < 2 * LIFETIME.toMillis());
         } catch (IllegalArgumentException | IOException e) {
             return Optional.empty(); // The cookie is malformed or was written by another version.
         }
@@ -77,7 +81,7 @@ public final class BrowserSessions {
      */
     public void revoke(BrowserSession session) {
         revoked.put(session.id(), session.expiresMillis());
-        logouts.add(session.id(), session.expiresMillis(), clock.millis());
+        logouts.add(session.id(), session.expiresMillis(), watch.settledMillis(LIFETIME));
     }
 
     /**
@@ -91,12 +95,12 @@ public final class BrowserSessions {
         if (!revoked.containsKey(session.id()) && now - confirmedNanos >= REFRESH_INTERVAL_NANOS) {
             Map<String, Long> stored = logouts.read(freshness);
             revoked.putAll(stored);
-            revoked.values().removeIf(expires -> expires < clock.millis());
+            revoked.values().removeIf(expires -> expires < watch.settledMillis(LIFETIME));
             if (freshness == Freshness.CONFIRMED) {
                 confirmedNanos = now;
                 revoked.forEach((id, expires) -> {
-                    if (!stored.containsKey(id)) { // The background write was lost.
-                        logouts.add(id, expires, clock.millis());
+                    if (!stored.containsKey(id) && expires > clock.millis()) { // The background write was lost.
+                        logouts.add(id, expires, watch.settledMillis(LIFETIME));
                     }
                 });
             }

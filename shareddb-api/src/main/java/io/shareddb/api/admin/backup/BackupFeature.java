@@ -16,6 +16,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.io.ClockWatch;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.IdleDetector;
@@ -73,10 +74,16 @@ public final class BackupFeature implements AutoCloseable {
         restores = new Restores(host, resolver, instances, cache, backups, monitor);
         branches = new Branches(instances, directory.name());
         starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
+        ClockWatch clock = new ClockWatch(System::currentTimeMillis, System::nanoTime);
         BackupScheduler scheduler = new BackupScheduler(host, catalog, monitor, starter);
         RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "complete a restore", restores::recover);
         RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "run the backup schedule", () -> {
-            branches.deleteExpired(Instant.now());
+            long step = clock.poll().toSeconds();
+            if (step != 0) {
+                String text = "The clock of " + directory.name() + " stepped by " + step + " s";
+                monitor.recordEvent("node", "warn", null, text, "Restore states near the step by sequence number.");
+            }
+            branches.deleteExpired();
             cache.evictExpired();
             scheduler.tick(Instant.now(), archive.flatMap(ContinuousArchive::protection));
         });
@@ -237,7 +244,10 @@ public final class BackupFeature implements AutoCloseable {
         private boolean awaitsUpload(StoredBackup item) {
             return item.backup().name().equals(BASE_BACKUP)
                     && item.backup().belongsTo(monitor.view().id())
-                    && item.backup().time().plus(MAX_UPLOAD_WAIT).isAfter(Instant.now())
+                    && Duration.between(item.backup().time(), Instant.now())
+                                    .abs()
+                                    .compareTo(MAX_UPLOAD_WAIT)
+                            < 0
                     && item.stores().stream().noneMatch(TargetStore.class::isInstance);
         }
 

@@ -35,7 +35,7 @@ public final class Branches {
             String password,
             String expiresAt) {}
 
-    private record RunningBranch(Branch branch, PointInTimeInstance instance) {}
+    private record RunningBranch(Branch branch, PointInTimeInstance instance, long expiryNanos) {}
 
     Branches(PointInTimeInstances instances, String node) {
         this.instances = instances;
@@ -68,7 +68,8 @@ public final class Branches {
                                     .plus(lifetime)
                                     .truncatedTo(ChronoUnit.MILLIS)
                                     .toString()),
-                    instance));
+                    instance,
+                    System.nanoTime() + lifetime.toNanos()));
             return id;
         } catch (IOException | InterruptedException | RuntimeException e) {
             Optional.ofNullable(instance).ifPresent(PointInTimeInstance::close);
@@ -85,8 +86,8 @@ public final class Branches {
         deleteIf(entry -> entry.branch().id().equals(id));
     }
 
-    void deleteExpired(Instant now) {
-        deleteIf(entry -> Instant.parse(entry.branch().expiresAt()).isBefore(now)
+    void deleteExpired() {
+        deleteIf(entry -> System.nanoTime() - entry.expiryNanos() > 0
                 || !entry.instance().engine().isAlive());
     }
 

@@ -12,6 +12,7 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.metadata.MetadataStore.IdempotencyRecords;
+import io.shareddb.log.io.ClockWatch;
 import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.time.Clock;
@@ -44,6 +45,7 @@ public final class IdempotencyKeys {
     private final IdempotencyRecords records;
     private final AeadCipher cipher;
     private final Clock clock;
+    private final ClockWatch watch;
 
     /**
      * The value stored for a key. It is encrypted because requests and responses can contain secrets.
@@ -57,6 +59,7 @@ public final class IdempotencyKeys {
         this.records = records;
         this.cipher = cipher;
         this.clock = clock;
+        this.watch = new ClockWatch(clock::millis, System::nanoTime);
     }
 
     /**
@@ -82,7 +85,7 @@ public final class IdempotencyKeys {
 
     private boolean tryClaim(String id, String fingerprint) {
         long now = clock.millis();
-        records.deleteExpired(now);
+        records.deleteExpired(watch.settledMillis(RETENTION));
         return records.putIfAbsent(id, encrypt(id, new Attempt(fingerprint, null)), now + RETENTION.toMillis());
     }
 

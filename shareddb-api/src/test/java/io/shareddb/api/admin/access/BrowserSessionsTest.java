@@ -28,6 +28,7 @@ class BrowserSessionsTest {
         LogoutRecords logouts = new LogoutRecords() {
             @Override
             public void add(String sessionId, long expiresMillis, long nowMillis) {
+                storedLogouts.values().removeIf(expires -> expires < nowMillis);
                 storedLogouts.put(sessionId, expiresMillis);
             }
 
@@ -37,6 +38,20 @@ class BrowserSessionsTest {
             }
         };
         return new BrowserSessions(new AeadCipher(List.of(new byte[32])), logouts, time.withZone(ZoneOffset.UTC));
+    }
+
+    @Test
+    void clockThatWasAheadNeitherRevivesNorProlongsASession() {
+        node.revoke(session);
+        now = now.plus(Duration.ofDays(30));
+        BrowserSessions restarted = startNode();
+        restarted.revoke(restarted.create(LOGIN));
+        node.revoke(node.create(LOGIN));
+        String cookie = node.toCookie(node.create(LOGIN));
+        now = now.minus(Duration.ofDays(30));
+
+        assertThat(startNode().isRevoked(session, Freshness.CONFIRMED)).isTrue();
+        assertThat(node.fromCookie(cookie)).isEmpty();
     }
 
     @Test

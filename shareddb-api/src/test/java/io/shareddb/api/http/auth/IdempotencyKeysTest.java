@@ -13,8 +13,9 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.metadata.MetadataStore.IdempotencyRecords;
 import java.io.InputStream;
-import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +26,18 @@ import org.junit.jupiter.api.Test;
 /** Checks the outcome that the retry of a request reports. */
 class IdempotencyKeysTest {
     private final FakeRecords records = new FakeRecords();
-    private final IdempotencyKeys keys = new IdempotencyKeys(
-            records, new AeadCipher(List.of(new byte[32])), Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
+    private Instant now = Instant.EPOCH;
+    private final InstantSource time = () -> now;
+    private final IdempotencyKeys keys =
+            new IdempotencyKeys(records, new AeadCipher(List.of(new byte[32])), time.withZone(ZoneOffset.UTC));
+
+    @Test
+    void stepOfTheClockDoesNotRunARequestTwice() throws Exception {
+        send(request -> Response.noContent());
+        now = now.plus(Duration.ofDays(2));
+
+        assertStatus(retry(), 204);
+    }
 
     @Test
     void retryDuringTheFirstRequestHasAnUnknownOutcome() throws Exception {
@@ -109,9 +120,11 @@ class IdempotencyKeysTest {
     private static final class FakeRecords implements IdempotencyRecords {
         private final Map<String, byte[]> values = new HashMap<>();
         private boolean refusesUpdates;
+        private long expiry;
 
         @Override
         public boolean putIfAbsent(String id, byte[] ciphertext, long expiresMillis) {
+            expiry = expiresMillis;
             return values.putIfAbsent(id, ciphertext) == null;
         }
 
@@ -134,6 +147,10 @@ class IdempotencyKeysTest {
         }
 
         @Override
-        public void deleteExpired(long nowMillis) {}
+        public void deleteExpired(long nowMillis) {
+            if (expiry < nowMillis) {
+                values.clear();
+            }
+        }
     }
 }

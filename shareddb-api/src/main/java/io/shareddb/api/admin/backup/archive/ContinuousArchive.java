@@ -11,6 +11,7 @@ import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.backup.store.TargetStore.Inventory;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.log.io.ClockWatch;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
@@ -47,6 +48,7 @@ public final class ContinuousArchive implements AutoCloseable {
     private final Duration delay;
     private final Archiver archiver;
     private final LogUpkeep upkeep;
+    private final ClockWatch clock;
     private volatile Examination examination;
     private BackupNeed need; // Confined to the maintaining thread.
     private Optional<Inventory> pruned = Optional.empty(); // Confined to the pruning thread.
@@ -92,6 +94,7 @@ public final class ContinuousArchive implements AutoCloseable {
         ArchiveGate gate = new ArchiveGate(store, host, delay);
         this.target = new TargetStore(objects, codec, gate::await);
         this.host = host;
+        this.clock = new ClockWatch(host::millis, host::nanoTime);
         this.delay = delay;
         this.archiver = new Archiver(store, gate, host, delay, barriers);
         this.upkeep = new LogUpkeep(store, gate, host);
@@ -190,8 +193,9 @@ public final class ContinuousArchive implements AutoCloseable {
     }
 
     private Set<String> expiringClusters(List<Owner> newestFirst) {
-        boolean settled = newestFirst.stream()
-                .allMatch(owner -> host.millis() - owner.sinceMillis() > SUCCESSION_GRACE.toMillis());
+        long now = clock.settledMillis(SUCCESSION_GRACE);
+        boolean settled =
+                newestFirst.stream().allMatch(owner -> now - owner.sinceMillis() > SUCCESSION_GRACE.toMillis());
         return newestFirst.stream()
                 .limit(settled ? Long.MAX_VALUE : 1)
                 .map(Owner::cluster)
