@@ -1,15 +1,15 @@
 package io.shareddb.cluster.role;
 
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.EngineException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,10 @@ final class GracefulShutdown {
                 return false;
             }
             stopWriting(inputs);
-            dismissal = context.dependencies().clients().dismiss(context.settings().switchoverWait()).toCompletableFuture();
+            dismissal = context.dependencies()
+                    .clients()
+                    .dismiss(context.settings().switchoverWait())
+                    .toCompletableFuture();
             var unused = dismissal.thenRun(context.wake());
         }
         if (hasLog && !dismissal.isDone() && !leadsTheLog()) {
@@ -61,7 +64,11 @@ final class GracefulShutdown {
     }
 
     private boolean leadsTheLog() {
-        return context.dependencies().log().state().leader().equals(Optional.of(context.dependencies().selfId()));
+        return context.dependencies()
+                .log()
+                .state()
+                .leader()
+                .equals(Optional.of(context.dependencies().selfId()));
     }
 
     private void stopWriting(RoleInputs.Snapshot inputs) {
@@ -79,7 +86,8 @@ final class GracefulShutdown {
     static void await(RoleContext context, CompletionStage<Void> stopped, Duration patience) {
         RoleSettings settings = context.settings();
         RoleDependencies dependencies = context.dependencies();
-        Duration timeout = patience.plus(settings.drainTimeout()).plus(settings.switchoverWait().multipliedBy(3))
+        Duration timeout = patience.plus(settings.drainTimeout())
+                .plus(settings.switchoverWait().multipliedBy(3))
                 .plus(settings.transferTimeout())
                 .plus(settings.transferTimeout())
                 .plus(settings.stopTimeout())

@@ -1,8 +1,5 @@
 package io.shareddb.cluster.role;
 
-import java.util.Comparator;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.BackOff;
@@ -17,12 +14,15 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -531,7 +531,8 @@ final class LeadershipTransfer {
             }
         } else if (phase == Phase.BLOCKED) {
             Duration wait = settings.switchoverWait();
-            if (mayAbortWork() || (isInPhaseFor(wait) && isAllWork(work -> work.age().compareTo(wait) < 0))) {
+            if (mayAbortWork()
+                    || (isInPhaseFor(wait) && isAllWork(work -> work.age().compareTo(wait) < 0))) {
                 await(Phase.WAITING, awaited);
             } else {
                 pollClientWork(CANDIDATE_POLL_INTERVAL);

@@ -8,7 +8,6 @@ import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -195,7 +195,8 @@ public final class ReplicaSetRole extends Role {
                                 supervisor.failureReason().isEmpty()
                                         ? "waiting for the engine"
                                         : supervisor.failureReason());
-            case LEADING, FOLLOWING, STALLED -> transfer.awaited().isEmpty() ? leader.problem() : "switches over when " + transfer.awaited();
+            case LEADING, FOLLOWING, STALLED ->
+                transfer.awaited().isEmpty() ? leader.problem() : "switches over when " + transfer.awaited();
             case STOPPED -> "";
         };
     }

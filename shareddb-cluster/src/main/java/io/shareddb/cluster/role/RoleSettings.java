@@ -65,6 +65,7 @@ public record RoleSettings(
                 Duration.ofSeconds(10),
                 3,
                 10_000,
-                readConflictWait, switchoverWait);
+                readConflictWait,
+                switchoverWait);
     }
 }

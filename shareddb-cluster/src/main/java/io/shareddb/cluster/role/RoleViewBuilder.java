@@ -129,8 +129,7 @@ final class RoleViewBuilder {
             case STALLED -> follower.stallMessage();
             case LEADING -> {
                 if (!transfer.awaited().isEmpty()) {
-                    yield (inputs.stopping() ? "stops" : "switches over") + " when "
-                            + transfer.awaited();
+                    yield (inputs.stopping() ? "stops" : "switches over") + " when " + transfer.awaited();
                 }
                 yield inputs.draining() ? "drained, but no other node can lead" : "";
             }

@@ -466,7 +466,8 @@ final class ModelNode {
                     defaults.maxBackOff(),
                     defaults.failureThreshold(),
                     replayLimit,
-                    defaults.readConflictWait(), defaults.switchoverWait());
+                    defaults.readConflictWait(),
+                    defaults.switchoverWait());
         }
 
         boolean hasJoined() {

@@ -1,6 +1,5 @@
 package io.shareddb.cluster.simulation;
 
-import java.util.Collections;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
@@ -8,6 +7,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
@@ -240,7 +240,8 @@ final class ModelProxy implements Clients {
     public CompletionStage<List<Work>> unfinishedWork() {
         CompletableFuture<List<Work>> result = new CompletableFuture<>();
         Work write = new Work("a client has been writing", Duration.ZERO, false);
-        process.schedule(SimulatedProcess.micros(100), () -> result.complete(Collections.nCopies(activeWrites.size(), write)));
+        process.schedule(
+                SimulatedProcess.micros(100), () -> result.complete(Collections.nCopies(activeWrites.size(), write)));
         return result;
     }
 }

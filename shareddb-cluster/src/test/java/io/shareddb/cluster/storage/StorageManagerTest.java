@@ -117,7 +117,13 @@ class StorageManagerTest {
         };
         StorageLimits limits = new StorageLimits(50 * GIGABYTE, Duration.ofDays(9), 2 * GIGABYTE, GIGABYTE);
         StorageManager storage = new StorageManager(
-                "db1", disks, limits, history, () -> localStatus, () -> peers, directory.resolve("ages.json"),
+                "db1",
+                disks,
+                limits,
+                history,
+                () -> localStatus,
+                () -> peers,
+                directory.resolve("ages.json"),
                 () -> nowMillis * 1_000_000);
         storage.poll();
         assertThat(storage.writeRefusal()).isPresent();

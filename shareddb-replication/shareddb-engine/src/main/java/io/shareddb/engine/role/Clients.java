@@ -1,10 +1,10 @@
 package io.shareddb.engine.role;
 
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.ReadEviction;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import io.shareddb.engine.EngineProcess;
-import io.shareddb.engine.ReadEviction;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -238,7 +238,10 @@ abstract class ContinuityContract {
         for (TestNode next : List.of(third, leader)) {
             Poll.until(next + " leads", TIMEOUT, () -> {
                 machines.runOperation(
-                        next.index(), "POST", "/v1/cluster/switchover", "{\"to\":\"" + next.name() + "\",\"force\":true}");
+                        next.index(),
+                        "POST",
+                        "/v1/cluster/switchover",
+                        "{\"to\":\"" + next.name() + "\",\"force\":true}");
                 return true;
             });
         }

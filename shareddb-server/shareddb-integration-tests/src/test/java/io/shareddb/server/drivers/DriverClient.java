@@ -29,8 +29,10 @@ sealed interface DriverClient extends AutoCloseable {
     record Script(String name, Process process) implements DriverClient {
         static Script start(String interpreter, String file, String url) throws IOException, URISyntaxException {
             URL script = Objects.requireNonNull(Script.class.getResource("/clients/" + file));
-            ProcessBuilder command = new ProcessBuilder(interpreter, Path.of(script.toURI()).toString(), url);
-            return new Script(file, command.redirectError(ProcessBuilder.Redirect.INHERIT).start());
+            ProcessBuilder command =
+                    new ProcessBuilder(interpreter, Path.of(script.toURI()).toString(), url);
+            return new Script(
+                    file, command.redirectError(ProcessBuilder.Redirect.INHERIT).start());
         }
 
         @Override

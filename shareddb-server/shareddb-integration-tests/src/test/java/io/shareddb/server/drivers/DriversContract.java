@@ -68,7 +68,8 @@ abstract class DriversContract {
             Set<Long> acknowledged = traffic.stop();
             cluster.assertEnginesEqual();
             assertThat(Engines.column(statement, "SELECT id FROM visits ORDER BY id"))
-                    .isEqualTo(acknowledged.stream().sorted().map(Object::toString).toList());
+                    .isEqualTo(
+                            acknowledged.stream().sorted().map(Object::toString).toList());
         }
     }
 
@@ -88,7 +89,8 @@ abstract class DriversContract {
         assertThat(traffic.advance()).isEmpty();
 
         for (int i = 0; i < cluster.nodes().size(); i++) { // The clients' node gains, loses and watches the leadership.
-            Launcher.Outcome outcome = Launcher.run(entry, "cluster", "switchover", cluster.follower().name());
+            Launcher.Outcome outcome = Launcher.run(
+                    entry, "cluster", "switchover", cluster.follower().name());
             assertThat(outcome.exitCode()).as(outcome.output()).isZero();
             cluster.awaitReady();
             assertThat(traffic.advance()).isEmpty();
@@ -126,7 +128,8 @@ abstract class DriversContract {
         List<String> errors = traffic.advance();
         log.info("errors of the rolling restart: {}", errors);
         assertThat(errors)
-                .hasSizeLessThanOrEqualTo(POOL_SIZE * urls.size() * cluster.nodes().size())
+                .hasSizeLessThanOrEqualTo(
+                        POOL_SIZE * urls.size() * cluster.nodes().size())
                 .allMatch(error -> error.matches("(?s)busy default \\w+: (08S01|25S03|57P01).*"));
     }
 

@@ -4,12 +4,12 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
-import io.shareddb.testing.Tags;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 
-@SharedDbTest(mode = NodeMode.PROCESS, settings = {"ENGINE_FAMILY=mysql", "READ_CONSISTENCY=strong"})
+@SharedDbTest(
+        mode = NodeMode.PROCESS,
+        settings = {"ENGINE_FAMILY=mysql", "READ_CONSISTENCY=strong"})
 class MySqlDriversIT extends DriversContract {
     MySqlDriversIT(TestCluster cluster, TestDatabase database) {
         super(cluster, database);
@@ -28,6 +28,8 @@ class MySqlDriversIT extends DriversContract {
     @Override
     List<String> jdbcUrls(String location) {
         String mode = location.contains(",") ? "sequential:" : "";
- return List.of("jdbc:mysql://" + location + "?failOverReadOnly=false", "jdbc:mariadb:" + mode + "//" + location + "?sslMode=trust");
+        return List.of(
+                "jdbc:mysql://" + location + "?failOverReadOnly=false",
+                "jdbc:mariadb:" + mode + "//" + location + "?sslMode=trust");
     }
 }

@@ -10,7 +10,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 @Tag(Tags.POSTGRESQL)
-@SharedDbTest(mode = NodeMode.PROCESS, settings = {"ENGINE_FAMILY=postgresql", "READ_CONSISTENCY=strong"})
+@SharedDbTest(
+        mode = NodeMode.PROCESS,
+        settings = {"ENGINE_FAMILY=postgresql", "READ_CONSISTENCY=strong"})
 class PostgresDriversIT extends DriversContract {
     PostgresDriversIT(TestCluster cluster, TestDatabase database) {
         super(cluster, database);

@@ -62,7 +62,10 @@ final class Traffic implements AutoCloseable {
         }
         for (Busy running : busy) {
             long goal = running.attempts().get() + TRANSACTIONS_PER_STEP;
-            Poll.until(running.client().name() + " continues", Duration.ofMinutes(1), () -> running.attempts().get() >= goal);
+            Poll.until(
+                    running.client().name() + " continues",
+                    Duration.ofMinutes(1),
+                    () -> running.attempts().get() >= goal);
         }
         return List.copyOf(errors);
     }

@@ -469,9 +469,9 @@ class LeaderProxyIT {
             CompletableFuture<Integer> insert = insertAsync(statement);
             TestProxy.eventually(() -> proxy.proxy.metrics().count(ProxyCounter.THROTTLED_COMMITS) == 1);
             assertThat(insert).isNotDone();
-            assertThat(proxy.proxy
-.unfinishedWork().toCompletableFuture().get(5, TimeUnit.SECONDS))
-                    .as("a switchover does not wait for the delayed OK").isEmpty();
+            assertThat(proxy.proxy.unfinishedWork().toCompletableFuture().get(5, TimeUnit.SECONDS))
+                    .as("a switchover does not wait for the delayed OK")
+                    .isEmpty();
 
             proxy.cluster.loseLeader(true);
 

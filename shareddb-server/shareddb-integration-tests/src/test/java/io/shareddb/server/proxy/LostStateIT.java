@@ -285,7 +285,10 @@ class LostStateIT {
     void switchoverKeepsASessionThatFiredATriggerOfAnotherDatabase() throws Exception {
         try (Connection connection = connectWithKnownPrograms("")) {
             String insert = "INSERT INTO " + queryValue(connection, "SELECT DATABASE()") + ".audited VALUES (1)";
-            run(connection, "CREATE TABLE audited (n INT)", "CREATE TRIGGER audit AFTER INSERT ON audited FOR EACH ROW DO 1");
+            run(
+                    connection,
+                    "CREATE TABLE audited (n INT)",
+                    "CREATE TRIGGER audit AFTER INSERT ON audited FOR EACH ROW DO 1");
             run(connection, "USE information_schema", insert);
             switchOver(2);
 
@@ -302,7 +305,8 @@ class LostStateIT {
         try (Connection connection = follower.connect()) {
             run(connection, begin);
             leader.cluster.beginSwitchover();
-            assertThat(leader.proxy.unfinishedWork().toCompletableFuture().join()).hasSize(1);
+            assertThat(leader.proxy.unfinishedWork().toCompletableFuture().join())
+                    .hasSize(1);
             run(connection, end.split("; ", -1));
             switchOver(2);
 

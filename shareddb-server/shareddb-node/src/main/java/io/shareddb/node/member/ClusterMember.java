@@ -409,7 +409,8 @@ public final class ClusterMember implements AutoCloseable {
     private static RoleSettings roleSettings(NodeConfig config) {
         return RoleSettings.defaults(
                 config.cluster().leaderTimeout().dividedBy(HEARTBEATS_PER_TIMEOUT),
-                config.cluster().readConflictWait(), config.cluster().switchoverWait());
+                config.cluster().readConflictWait(),
+                config.cluster().switchoverWait());
     }
 
     private static RaftReplicatedLog openLog(

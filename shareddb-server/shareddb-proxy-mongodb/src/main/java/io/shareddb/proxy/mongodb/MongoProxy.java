@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mongodb;
 
-import java.time.Duration;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.shareddb.engine.Credentials;
@@ -26,6 +25,7 @@ import io.shareddb.proxy.mongodb.session.Session;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -74,7 +74,8 @@ final class MongoProxy extends AbstractEndpoint<SessionTable<ManagedSession>> im
         // A transaction can change its connection during the poll, or have none.
         int before = node.transactions().count();
         return super.unfinishedWork()
-                .thenApply(work -> work.isEmpty() && before + node.transactions().count() > 0
+                .thenApply(work -> work.isEmpty()
+                                && before + node.transactions().count() > 0
                         ? List.of(new Work("a disconnected client has had an open transaction", Duration.ZERO, false))
                         : work);
     }

@@ -1,7 +1,5 @@
 package io.shareddb.proxy.endpoint;
 
-import io.shareddb.proxy.endpoint.ManagedSession.WorkState;
-import io.shareddb.proxy.stats.SessionActivity;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -16,14 +14,15 @@ import io.shareddb.log.transport.Multiplexer;
 import io.shareddb.log.transport.WindowBudget;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.endpoint.ManagedSession.WorkState;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import io.shareddb.proxy.stats.SessionActivity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -238,7 +237,8 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
         String name = (session.peer() ? "a session" : "session " + session.id()) + " of " + session.user() + " from "
                 + session.client();
         if (session.transactionMillis() >= 0) {
-            return new Work(name + " has had an open transaction", Duration.ofMillis(session.transactionMillis()), false);
+            return new Work(
+                    name + " has had an open transaction", Duration.ofMillis(session.transactionMillis()), false);
         }
         String work = holdsLock ? " has been idle with a lock" : " has been running a statement";
         return new Work(name + work, Duration.ofMillis(session.millis()), holdsLock);

@@ -390,7 +390,8 @@ public final class Session implements ManagedSession {
     public WorkState workState() {
         Exchange current = exchange;
         // A switchover need not wait for a read, because the next primary can repeat it.
-        boolean writes = current != null && current.command().kind() != Command.Kind.READ && forwarder.isWorking(current);
+        boolean writes =
+                current != null && current.command().kind() != Command.Kind.READ && forwarder.isWorking(current);
         return writes || transactions().findAny().isPresent() ? WorkState.BUSY : WorkState.NONE;
     }
 

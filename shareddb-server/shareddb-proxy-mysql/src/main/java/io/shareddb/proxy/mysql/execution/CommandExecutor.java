@@ -223,7 +223,10 @@ public final class CommandExecutor implements Backend.Owner {
         }
         boolean recent =
                 active.current() == null && System.nanoTime() - client.lastActivityNanos() < FOLLOW_UP.toNanos();
-        if (recent && (expectsFollowUp || session.state().inTransaction() || session.state().pins().hasRecentLock())) {
+        if (recent
+                && (expectsFollowUp
+                        || session.state().inTransaction()
+                        || session.state().pins().hasRecentLock())) {
             return true; // A query of the proxy would replace the counts that the next command may read.
         }
         session.state().deferWarnings(writer);

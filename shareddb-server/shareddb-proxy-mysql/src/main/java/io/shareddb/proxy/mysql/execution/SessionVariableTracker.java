@@ -204,7 +204,8 @@ final class SessionVariableTracker {
         boolean byTrigger = statement.changesRows() && !reported.explained();
         // The definitions of the programs decide where the report proves nothing.
         boolean inconclusive = statement.hasOwnSettings()
-                || (reported.leftDatabase() && session.clusterAccess().programs().isPresent());
+                || (reported.leftDatabase()
+                        && session.clusterAccess().programs().isPresent());
         if (reported.stateChanged() && !inconclusive && (statement.callsRoutine() || byTrigger)) {
             state.pins().add(SessionPin.of(StateKind.ROUTINE), session.metrics());
         }

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.shareddb.protocol.capability.StatusFlag;
 import static io.shareddb.protocol.wire.Packets.HEADER_BYTES;
 
 import io.netty.buffer.ByteBuf;
@@ -9,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.relay.CommandStream;
@@ -268,8 +268,8 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             case CommandCode.PING -> {
                 packet.release();
                 if (!endIfDismissed(true)) {
- ping();
-}
+                    ping();
+                }
             }
             case CommandCode.RESET_CONNECTION -> {
                 packet.release();
@@ -291,7 +291,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
     /** Ends the session instead of running its command, if the node stops. Returns true if so. */
     private boolean endIfDismissed(boolean isValidation) {
-        boolean ends = sessions.dismissal().refuses(isValidation) && !session.isPeer() && !session.state().lastStatus().has(StatusFlag.IN_TRANSACTION);
+        boolean ends = sessions.dismissal().refuses(isValidation)
+                && !session.isPeer()
+                && !session.state().lastStatus().has(StatusFlag.IN_TRANSACTION);
         if (ends) {
             client.refuseAndClose(ProxyErrors.shutdown());
         }
@@ -321,7 +323,8 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     private void run(Plan plan) {
         if (plan instanceof Plan.Forward forward) {
             // A pool resets its settings after a commit, and an error there would look like a failed commit.
-            boolean isWork = forward.command().runsStatement() && forward.command().statement().kind() != Statement.Kind.SET;
+            boolean isWork = forward.command().runsStatement()
+                    && forward.command().statement().kind() != Statement.Kind.SET;
             if (isWork && endIfDismissed(false)) {
                 forward.command().release();
             } else {

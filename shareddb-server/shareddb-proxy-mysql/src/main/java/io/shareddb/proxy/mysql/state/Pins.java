@@ -1,10 +1,10 @@
 package io.shareddb.proxy.mysql.state;
 
-import java.time.Duration;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

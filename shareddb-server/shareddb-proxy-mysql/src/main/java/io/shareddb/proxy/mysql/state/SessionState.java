@@ -374,7 +374,8 @@ public final class SessionState {
      * @param explained whether the state change may have a cause other than the executed statement
      * @param leftDatabase whether a program has run in another database, which always counts as a state change
      */
-    public record ReportedChanges(Map<String, String> variables, boolean stateChanged, boolean explained, boolean leftDatabase) {
+    public record ReportedChanges(
+            Map<String, String> variables, boolean stateChanged, boolean explained, boolean leftDatabase) {
         public static final ReportedChanges NOTHING = new ReportedChanges(Map.of(), false, false, false);
     }
 

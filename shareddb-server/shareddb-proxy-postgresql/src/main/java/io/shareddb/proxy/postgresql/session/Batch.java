@@ -128,7 +128,9 @@ final class Batch {
 
     /** Returns whether the batch only runs an empty query, with which drivers validate a connection. */
     boolean isEmptyQuery() {
-        return !statements.isEmpty() && !statements.contains(SqlStatement.UNKNOWN) && statements.stream().allMatch(statement -> statement.text().isBlank());
+        return !statements.isEmpty()
+                && !statements.contains(SqlStatement.UNKNOWN)
+                && statements.stream().allMatch(statement -> statement.text().isBlank());
     }
 
     /** Reads the requests that have arrived, and returns whether the batch must start now. */

@@ -1,8 +1,5 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.shareddb.proxy.endpoint.Dismissal;
-import static java.util.Objects.requireNonNull;
-
 import io.netty.util.NetUtil;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
@@ -12,6 +9,7 @@ import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.continuity.SessionValues;
+import io.shareddb.proxy.endpoint.Dismissal;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -21,7 +19,6 @@ import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Digest;
-import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.Observation;

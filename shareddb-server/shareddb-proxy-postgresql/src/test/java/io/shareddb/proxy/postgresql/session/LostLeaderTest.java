@@ -1,6 +1,5 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.shareddb.proxy.endpoint.Dismissal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +23,7 @@ import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.continuity.SessionValues;
+import io.shareddb.proxy.endpoint.Dismissal;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -75,7 +75,8 @@ class LostLeaderTest {
             new Principal(Login.of(Map.of("user", "app")), Principal.Origin.CLIENT, new InetSocketAddress(0), 0, ""),
             1,
             link,
-            pump, new Dismissal());
+            pump,
+            new Dismissal());
 
     @BeforeEach
     void logIn() {
