@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.managed;
 
+import io.shareddb.log.io.ClockWatch;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Folders;
 import java.io.IOException;
@@ -26,12 +27,14 @@ final class PowerLossCheck {
     private static final Pattern SCHEMA_FILE = Pattern.compile("db\\.opt|.*\\.(frm|TRG|TRN|par)");
     private static final Pattern NON_TRANSACTIONAL_FILE = Pattern.compile(".*\\.(MYD|MAD|CSV|ARZ)");
 
-    private static final Duration TIMESTAMP_RESOLUTION = Duration.ofSeconds(2);
+    /** Covers the resolution of file times, and the steps that are too small for a {@link ClockWatch}. */
+    private static final Duration TIMESTAMP_ERROR = Duration.ofSeconds(12);
 
     private final Path marker;
     private final Path ddlMarker;
     private final Path data;
     private final String bootId;
+    private final ClockWatch clock = new ClockWatch(System::currentTimeMillis, System::nanoTime);
 
     PowerLossCheck(Path marker, Path data, String bootId) {
         this.marker = marker;
@@ -77,7 +80,9 @@ final class PowerLossCheck {
         if (Files.notExists(ddlMarker)) {
             return;
         }
-        Instant since = Files.getLastModifiedTime(ddlMarker).toInstant().minus(TIMESTAMP_RESOLUTION);
+        Instant since = clock.poll().isZero()
+                ? Files.getLastModifiedTime(ddlMarker).toInstant().minus(TIMESTAMP_ERROR)
+                : Instant.MIN;
         try (DirectoryStream<Path> databases = Files.newDirectoryStream(data, Files::isDirectory)) {
             for (Path database : databases) {
                 syncIfChanged(database.resolve("db.opt"), since);
