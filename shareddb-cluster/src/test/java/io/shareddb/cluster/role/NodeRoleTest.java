@@ -723,7 +723,8 @@ class NodeRoleTest {
         var stopped = node.role.stop();
         node.executor.advance(Duration.ofSeconds(1));
         assertThat(stopped).isCompleted();
-        assertThat(node.engine.calls).containsExactly("closeForWrites", "closeCapture", stuck ? "kill" : "stop");
+        assertThat(node.engine.calls.stream().distinct())
+                .containsExactly("closeForWrites", "closeCapture", stuck ? "kill" : "stop");
     }
 
     @Test

@@ -246,7 +246,7 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
 
     @Override
     public CompletionStage<Void> dismiss(Duration wait) {
-        Optional.ofNullable(listener).ifPresent(Channel::close);
+        var unused = Optional.ofNullable(listener).map(Channel::close);
         return sessions.dismissal().start(wait, sessions, loops.next());
     }
 
