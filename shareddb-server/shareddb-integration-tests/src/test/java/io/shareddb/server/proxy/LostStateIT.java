@@ -314,6 +314,18 @@ class LostStateIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void switchoverLetsAClientAskForItsFoundRows(boolean onSuccessor) throws Exception {
+        try (Connection connection = (onSuccessor ? follower : leader).connect()) {
+            run(connection, "SELECT SQL_CALC_FOUND_ROWS * FROM (SELECT 1 UNION SELECT 2) pages LIMIT 1");
+            leader.cluster.beginSwitchover();
+            follower.cluster.becomeLeader(2);
+
+            assertThat(queryValue(connection, "SELECT FOUND_ROWS()")).isEqualTo("2");
+        }
+    }
+
     @Test
     void mistypedAssignmentLeavesNoStateToLose() throws Exception {
         try (Connection connection = follower.connect()) {

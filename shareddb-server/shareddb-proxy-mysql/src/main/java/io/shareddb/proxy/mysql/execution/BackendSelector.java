@@ -25,6 +25,13 @@ final class BackendSelector implements Router.RoutingContext {
      */
     @Nullable
     ConnectionRole select(RoleView view, Execution execution) {
+        Backend counting = session.backends().counting();
+        if (counting != null
+                && view.writable()
+                && execution.request().statement().target() == Target.LAST
+                && !execution.requiresLeader()) {
+            return counting.route().role(); // A switchover must not separate a query from its FOUND_ROWS().
+        }
         return switch (Router.route(Router.Role.of(view), requirementOf(execution), this)) {
             case LOCAL -> ConnectionRole.READER;
             case LEADER -> ConnectionRole.WRITER;

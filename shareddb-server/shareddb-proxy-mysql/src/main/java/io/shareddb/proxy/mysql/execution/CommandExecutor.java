@@ -225,6 +225,7 @@ public final class CommandExecutor implements Backend.Owner {
                 active.current() == null && System.nanoTime() - client.lastActivityNanos() < FOLLOW_UP.toNanos();
         if (recent
                 && (expectsFollowUp
+                        || session.backends().counting() != null
                         || session.state().inTransaction()
                         || session.state().pins().hasRecentLock())) {
             return true; // A query of the proxy would replace the counts that the next command may read.

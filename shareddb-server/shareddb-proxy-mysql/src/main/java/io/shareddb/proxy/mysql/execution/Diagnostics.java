@@ -6,6 +6,7 @@ import static io.shareddb.proxy.mysql.sql.StateKind.ROW_COUNT;
 import static io.shareddb.proxy.mysql.sql.StateKind.WARNINGS;
 
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
+import io.shareddb.engine.mysql.sql.HintScanner;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.TextResult;
@@ -46,6 +47,8 @@ public final class Diagnostics {
 
     /** MariaDB clears the list only for a statement with a table. A derived table needs no privilege. */
     private static final String CLEARING_QUERY = "DO (SELECT 1 FROM (SELECT 1) t)";
+
+    private static final HintScanner COUNTING = new HintScanner(List.of("sql_calc_found_rows"));
 
     private Diagnostics() {}
 
@@ -91,6 +94,10 @@ public final class Diagnostics {
                 && command.runsStatement()
                 && StateUsage.countsRows(command.executedText(), escapes, response.returnedRows())) {
             held.add(FOUND_ROWS);
+        }
+        if (command.runsStatement()) {
+            boolean counts = response.returnedRows() && COUNTING.occursIn(command.executedText());
+            session.backends().counting(counts ? backend : null);
         }
         for (StateKind kind : StateUsage.DIAGNOSTICS) {
             session.backends().forget(kind, backend);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionConnections {
     private @Nullable Backend writer;
+    private @Nullable Backend counting;
     private @Nullable Backend reader;
     private volatile long engineId;
 
@@ -112,10 +113,19 @@ public final class SessionConnections {
     /** Closes the reader connection if the node's role no longer allows local reads. A busy connection stays open. */
     public void closeStaleReader(RoleView view) {
         Backend local = reader;
-        if (local != null && !local.isBusy() && (view.writable() || !view.readable())) {
+        if (local != null && !local.isBusy() && (view.writable() ? local != counting : !view.readable())) {
             reader = null;
             local.close();
         }
+    }
+
+    /** Returns the open backend that has just run {@code SQL_CALC_FOUND_ROWS}, whose count the client will ask for. */
+    public @Nullable Backend counting() {
+        return counting != null && contains(counting) ? counting : null;
+    }
+
+    public void counting(@Nullable Backend backend) {
+        counting = backend;
     }
 
     /** Returns the writer connection if it points to a former leader. */
