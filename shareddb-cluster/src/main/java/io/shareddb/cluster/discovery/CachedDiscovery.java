@@ -15,16 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class CachedDiscovery implements Discovery {
     private static final Logger log = LoggerFactory.getLogger(CachedDiscovery.class);
 
-    /** A directory of nodes. */
-    public interface Directory {
-        /** Looks up the addresses of the nodes. Blocks for a few seconds at most. */
-        Set<PeerAddress> lookup() throws IOException, InterruptedException;
-
-        /** Returns a description for log messages. */
-        String describe();
-    }
-
-    private final Directory directory;
+    private final DnsDirectory directory;
     private final Duration ttl;
     private final LongSupplier nanoTime;
     private Set<PeerAddress> cachedAddresses = Set.of(); // guarded by this
@@ -38,7 +29,7 @@ public final class CachedDiscovery implements Discovery {
      * @param ttl the time after a successful or failed lookup until the next one
      * @param nanoTime a monotonic clock, in nanoseconds
      */
-    public CachedDiscovery(Directory directory, Duration ttl, LongSupplier nanoTime) {
+    public CachedDiscovery(DnsDirectory directory, Duration ttl, LongSupplier nanoTime) {
         this.directory = directory;
         this.ttl = ttl;
         this.nanoTime = nanoTime;
@@ -58,8 +49,6 @@ public final class CachedDiscovery implements Discovery {
             lastError = "";
         } catch (IOException e) {
             logFailure(FailureText.of(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
         lookedUp = true;
         lastLookupNanos = nanoTime.getAsLong();
@@ -80,15 +69,15 @@ public final class CachedDiscovery implements Discovery {
      * @param port the port of the cluster API on all nodes
      * @param resolver performs the DNS lookup
      */
-    public record DnsDirectory(String name, int port, Resolver resolver) implements Directory {
+    public record DnsDirectory(String name, int port, Resolver resolver)  {
         /** Resolves a DNS name. */
         @FunctionalInterface
         public interface Resolver {
             InetAddress[] resolve(String name) throws IOException;
         }
 
-        @Override
-        public Set<PeerAddress> lookup() throws IOException {
+        /** Looks up the addresses of the nodes. Blocks for a few seconds at most. */
+public Set<PeerAddress> lookup() throws IOException {
             Set<PeerAddress> found = new LinkedHashSet<>();
             for (InetAddress address : resolver.resolve(name)) {
                 found.add(new PeerAddress(address.getHostAddress(), port));
@@ -96,8 +85,8 @@ public final class CachedDiscovery implements Discovery {
             return found;
         }
 
-        @Override
-        public String describe() {
+        /** Returns a description for log messages. */
+public String describe() {
             return "dns:" + name;
         }
     }

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
+import java.util.function.LongConsumer;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
@@ -80,13 +81,7 @@ final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
         }
     }
 
-    /** Receives the number of bytes cloned so far. */
-    @FunctionalInterface
-    private interface ProgressListener {
-        void onProgress(long bytes);
-    }
-
-    private static void clone(EngineAccess access, Path target, ProgressListener listener) throws IOException {
+    private static void clone(EngineAccess access, Path target, LongConsumer clonedBytes) throws IOException {
         AdminSession cloneSession = AdminSession.open(access.administration());
         cloneSession.discardOnClose();
         FutureTask<Boolean> cloneTask = new FutureTask<>(() -> {
@@ -96,7 +91,7 @@ final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
         DaemonThreads.start("engine-clone", cloneTask);
         try {
             while (!pollCompletion(cloneTask)) {
-                listener.onProgress(FolderCopy.totalBytes(target));
+                clonedBytes.accept(FolderCopy.totalBytes(target));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
