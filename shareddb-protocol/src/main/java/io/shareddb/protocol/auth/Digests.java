@@ -17,20 +17,16 @@ final class Digests {
         return digest("SHA-256", parts);
     }
 
-    private static MessageDigest create(String algorithm) {
-        try {
-            return MessageDigest.getInstance(algorithm);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Java platform without " + algorithm, e);
-        }
-    }
-
     private static byte[] digest(String algorithm, byte[]... parts) {
-        MessageDigest digest = create(algorithm);
+        try {
+MessageDigest digest = MessageDigest.getInstance(algorithm);
         for (byte[] part : parts) {
             digest.update(part);
         }
         return digest.digest();
+} catch (NoSuchAlgorithmException e) {
+throw new IllegalStateException("Java platform without " + algorithm, e);
+}
     }
 
     /** Returns {@code data} XOR {@code key}, repeating the key as needed. */

@@ -68,7 +68,7 @@ public final class ApiTokens {
         if (!text.startsWith(PREFIX)) {
             return Optional.empty();
         }
-        String hash = hash(text);
+        String hash = Sha256.hex(text);
         long now = clock.millis();
         return Optional.ofNullable(cache.get(hash))
                 .filter(cached -> cached.loadedMillis() <= now && now - cached.loadedMillis() < CACHE_TTL_MILLIS)
@@ -101,7 +101,7 @@ public final class ApiTokens {
         byte[] random = new byte[RANDOM_BYTES];
         RANDOM.nextBytes(random);
         String text = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-        String hash = hash(text);
+        String hash = Sha256.hex(text);
         String id = "t-" + hash.substring(0, 8);
         long now = clock.millis();
         long expires = lifetime == null ? 0 : now + lifetime.toMillis();
@@ -147,10 +147,6 @@ public final class ApiTokens {
                 String.valueOf(ApiToken.formatTime(token.createdMillis())),
                 ApiToken.formatTime(token.expiresMillis()),
                 ApiToken.formatTime(token.usedMillis()));
-    }
-
-    private static String hash(String token) {
-        return Sha256.hex(token);
     }
 
     /**

@@ -44,11 +44,6 @@ public final class NodeBroadcaster {
     record Responses(Map<String, JsonNode> bodies, List<String> missing) {}
 
     /** Sends {@code GET path} to all other nodes, with the query parameters and the caller of {@code request}. */
-    Responses broadcast(String path, Request request) throws InterruptedException {
-        return broadcast(node -> path, request);
-    }
-
-    /** Sends a {@code GET} request to all other nodes, with a separate path for each node. */
     Responses broadcast(Function<NodeId, String> path, Request request) throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
         query.put(ForwardedRequest.LOCAL_ONLY, "true");

@@ -74,7 +74,7 @@ public final class SettingsEndpoints implements EndpointGroup {
         if (request.flag(ForwardedRequest.LOCAL_ONLY)) {
             return Response.json(new AllSettings(service.groups(), List.of()));
         }
-        NodeBroadcaster.Responses responses = nodes.broadcast("/v1/settings", request);
+        NodeBroadcaster.Responses responses = nodes.broadcast(other -> "/v1/settings", request);
         Map<String, Map<String, String>> values = new TreeMap<>(); // Keyed by setting, then by node.
         responses.bodies().forEach((node, body) -> {
             for (JsonNode group : body.path("groups")) {

@@ -207,10 +207,6 @@ public final class DataEndpoints implements EndpointGroup {
         return Response.json(table.withForeignKeys(connections.dialect().readForeignKeys(session.connection(), table)));
     }
 
-    private static JsonNode objectField(Request request, String name) {
-        return objectField(Values.read(request.body()), name);
-    }
-
     private static JsonNode objectField(JsonNode body, String name) {
         body.fieldNames().forEachRemaining(field -> {
             if (!ROW_FIELDS.contains(field)) {
@@ -234,7 +230,7 @@ public final class DataEndpoints implements EndpointGroup {
 
     private Response insert(SqlSession session, TableStructure table, Request request) throws SQLException {
         return toResponse(new RowEditor(session, table, request.dryRun())
-                .insert(objectField(request, "values"), connections.dialect()));
+                .insert(objectField(Values.read(request.body()), "values"), connections.dialect()));
     }
 
     private Response update(SqlSession session, TableStructure table, Request request)

@@ -205,7 +205,7 @@ class FailureIT {
     /** Limits the size of the operator's files to one megabyte, and makes the current log segment exceed that limit. */
     private static void failLogWrites(TestNode node) throws Exception {
         long operator = node.operatorPid();
-        assertThat(Processes.limitFileSize(operator, 1 << 20))
+        assertThat(Processes.tryRun("prlimit", "--pid", String.valueOf(operator), "--fsize=1048576:"))
                 .as("prlimit is installed")
                 .isTrue();
         try (Connection connection = cluster.leader().connect("load_test");

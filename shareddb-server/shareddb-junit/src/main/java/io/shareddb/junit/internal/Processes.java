@@ -111,16 +111,6 @@ public final class Processes {
         }
     }
 
-    /**
-     * Prevents the process from writing beyond the first {@code bytes} of any file. This requires the program
-     * {@code prlimit}, but no privileges.
-     *
-     * @return whether the limit was set
-     */
-    public static boolean limitFileSize(long pid, long bytes) {
-        return tryRun("prlimit", "--pid", String.valueOf(pid), "--fsize=" + bytes + ":");
-    }
-
     /** Runs a command, and returns whether the program exists and exits with code 0 within 30 seconds. */
     public static boolean tryRun(String... command) {
         try {

@@ -42,7 +42,7 @@ public final class TransactionDecoder {
      * @param maxBytes the approximate maximum number of event bytes to read
      */
     public static TransactionOverview overview(TransactionRecord transaction, long maxBytes) {
-        return new TransactionScan(transaction).read(maxBytes);
+        return new TransactionScan(transaction).read(maxBytes, table -> false);
     }
 
     /**

@@ -57,10 +57,6 @@ final class TransactionScan {
     }
 
     /** Scans at most about {@code maxBytes} of the transaction and returns its overview. */
-    TransactionOverview read(long maxBytes) {
-        return read(maxBytes, table -> false);
-    }
-
     TransactionOverview read(long maxBytes, KeyListener listener) {
         EventCursor events = new EventCursor(transaction);
         while (events.end() <= maxBytes && !listener.isDone() && events.next()) {

@@ -40,11 +40,10 @@ public final class BackendConnector {
             SocketAddress address,
             Bytes header,
             ClientLoginConfig login,
-            Backend.Route route,
-            Backend.Owner owner) {
+            Backend.Route route) {
         CompletableFuture<Backend> result = new CompletableFuture<>();
         SocketConnector.connectToFirst(
-                loop, List.of(address), CONNECT_TIMEOUT, logIn(header, login, route, owner, result));
+                loop, List.of(address), CONNECT_TIMEOUT, logIn(header, login, route, Backend.Owner.NONE, result));
         return result;
     }
 

@@ -115,8 +115,7 @@ public final class EngineConnector {
                         engineRoute.address(),
                         engineRoute.header(),
                         attempt.login().engineConfig(attempt.database()).withTls(attempt.tls()),
-                        attempt.route(),
-                        Backend.Owner.NONE)
+                        attempt.route())
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(engineRoute.translateFailure(Failures.unwrap(failure))))
                 .thenCompose(engineRoute::verifyAccount)
