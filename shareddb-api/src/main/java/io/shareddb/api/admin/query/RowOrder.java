@@ -122,10 +122,7 @@ public record RowOrder(TableStructure table, List<Field> columns, boolean descen
      */
     public record Condition(String sql, List<Field> columns, List<String> values) {
         int bind(PreparedStatement statement, int index) throws SQLException {
-            for (int i = 0; i < columns.size(); i++) {
-                RowKey.bind(statement, index + i, columns.get(i), values.get(i));
-            }
-            return index + columns.size();
+            return new RowKey(columns, values).bind(statement, index);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
+import io.shareddb.log.io.Checksums;
 import io.shareddb.log.io.FolderCopy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,9 +29,8 @@ final class PageChecksums implements FolderCopy.Verifier {
         }
         for (int i = Math.floorMod(-offset, PAGE_BYTES); i + PAGE_BYTES <= chunk.limit(); i += PAGE_BYTES) {
             ByteBuffer page = chunk.slice(i, PAGE_BYTES);
-            CRC32C crc = new CRC32C();
-            crc.update(page.slice(0, CHECKSUM_OFFSET));
-            if (page.getInt(CHECKSUM_OFFSET) != (int) crc.getValue() && !page.equals(UNUSED_PAGE)) {
+int checksum = Checksums.crc32c(page.slice(0, CHECKSUM_OFFSET));
+            if (page.getInt(CHECKSUM_OFFSET) != checksum && !page.equals(UNUSED_PAGE)) {
                 return false;
             }
         }
