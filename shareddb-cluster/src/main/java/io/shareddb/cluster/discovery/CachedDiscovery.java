@@ -69,7 +69,7 @@ public final class CachedDiscovery implements Discovery {
      * @param port the port of the cluster API on all nodes
      * @param resolver performs the DNS lookup
      */
-    public record DnsDirectory(String name, int port, Resolver resolver)  {
+    public record DnsDirectory(String name, int port, Resolver resolver) {
         /** Resolves a DNS name. */
         @FunctionalInterface
         public interface Resolver {
@@ -77,7 +77,7 @@ public final class CachedDiscovery implements Discovery {
         }
 
         /** Looks up the addresses of the nodes. Blocks for a few seconds at most. */
-public Set<PeerAddress> lookup() throws IOException {
+        public Set<PeerAddress> lookup() throws IOException {
             Set<PeerAddress> found = new LinkedHashSet<>();
             for (InetAddress address : resolver.resolve(name)) {
                 found.add(new PeerAddress(address.getHostAddress(), port));
@@ -86,7 +86,7 @@ public Set<PeerAddress> lookup() throws IOException {
         }
 
         /** Returns a description for log messages. */
-public String describe() {
+        public String describe() {
             return "dns:" + name;
         }
     }

@@ -19,14 +19,14 @@ final class Digests {
 
     private static byte[] digest(String algorithm, byte[]... parts) {
         try {
-MessageDigest digest = MessageDigest.getInstance(algorithm);
-        for (byte[] part : parts) {
-            digest.update(part);
+            MessageDigest digest = MessageDigest.getInstance(algorithm);
+            for (byte[] part : parts) {
+                digest.update(part);
+            }
+            return digest.digest();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Java platform without " + algorithm, e);
         }
-        return digest.digest();
-} catch (NoSuchAlgorithmException e) {
-throw new IllegalStateException("Java platform without " + algorithm, e);
-}
     }
 
     /** Returns {@code data} XOR {@code key}, repeating the key as needed. */

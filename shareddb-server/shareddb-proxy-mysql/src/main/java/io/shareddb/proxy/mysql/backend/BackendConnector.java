@@ -36,11 +36,7 @@ public final class BackendConnector {
      *     and otherwise with the underlying cause
      */
     public static CompletionStage<Backend> connect(
-            EventLoop loop,
-            SocketAddress address,
-            Bytes header,
-            ClientLoginConfig login,
-            Backend.Route route) {
+            EventLoop loop, SocketAddress address, Bytes header, ClientLoginConfig login, Backend.Route route) {
         CompletableFuture<Backend> result = new CompletableFuture<>();
         SocketConnector.connectToFirst(
                 loop, List.of(address), CONNECT_TIMEOUT, logIn(header, login, route, Backend.Owner.NONE, result));

@@ -4,7 +4,6 @@ import io.shareddb.log.io.Checksums;
 import io.shareddb.log.io.FolderCopy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /** Verifies uncompressed InnoDB pages of the default format, which end with their CRC-32C. Not thread-safe. */
 final class PageChecksums implements FolderCopy.Verifier {
@@ -29,7 +28,7 @@ final class PageChecksums implements FolderCopy.Verifier {
         }
         for (int i = Math.floorMod(-offset, PAGE_BYTES); i + PAGE_BYTES <= chunk.limit(); i += PAGE_BYTES) {
             ByteBuffer page = chunk.slice(i, PAGE_BYTES);
-int checksum = Checksums.crc32c(page.slice(0, CHECKSUM_OFFSET));
+            int checksum = Checksums.crc32c(page.slice(0, CHECKSUM_OFFSET));
             if (page.getInt(CHECKSUM_OFFSET) != checksum && !page.equals(UNUSED_PAGE)) {
                 return false;
             }
