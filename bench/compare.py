@@ -102,7 +102,7 @@ class Writer(threading.Thread):
 
 
 def measure_fault(testbed, family, targets, fault):
-    """Removes the leader of the targets' system. Returns an outcome for each target, and fails if a write is lost."""
+    """Changes the leader of the targets' system. Returns an outcome for each target, and fails if a write is lost."""
     def await_progress():
         goals = [len(writer.acknowledged) + 50 for writer in everyone]
         testbed.wait_for("writes", lambda: all(len(w.acknowledged) >= goal for w, goal in zip(everyone, goals)))
@@ -117,11 +117,17 @@ def measure_fault(testbed, family, targets, fault):
         await_progress()
         if fault == report.KILL:
             leader.kill()
+        elif fault == report.SWITCHOVER:
+            leader.api("/v1/cluster/switchover", {})
+            testbed.wait_for("the switchover", lambda: system.leader() is not leader, interval=1)
         else:
             running.callback(leader.kill)
             pause_trees(leader.pid, leader.engine_pid)
         await_progress()
-    system.recover(leader)
+    if fault == report.SWITCHOVER:
+        system.wait_until_ready()
+    else:
+        system.recover(leader)
     if lost := {key for writer in everyone for key in writer.acknowledged} - set(family.stored_keys(system)):
         raise RuntimeError(f"{targets[0].name} has lost {len(lost)} acknowledged writes")
     return {name: report.Outcome(max(writer.longest_pause() for writer in group),
@@ -133,7 +139,8 @@ def measure_failover(testbed, family, targets, options):
     outcomes = collections.defaultdict(list)
     for _, group in itertools.groupby((t for t in targets if t.failover_ports), lambda target: target.system):
         sharing = list(group)
-        for _, fault in itertools.product(range(options.faults), report.FAULTS):
+        faults = (*report.FAULTS, report.SWITCHOVER) if sharing[0].runs_on_jvm else report.FAULTS
+        for _, fault in itertools.product(range(options.faults), faults):
             for name, outcome in measure_fault(testbed, family, sharing, fault).items():
                 outcomes[fault, name].append(outcome)
                 say(f"{fault}, {name}: {outcome.pause:.2f} s, {outcome.errors} errors")

@@ -10,6 +10,7 @@ from harness import BENCH
 
 KILL = "`kill -9`"
 FAULTS = (KILL, "Silent loss")
+SWITCHOVER = "Switchover"  # only for Shared DB
 GRAY = "#768390"  # These colors are readable on both a white and a dark page.
 COLORS = {"Shared DB leader": "#2f81f7", "Shared DB follower": "#2da58d"}
 LEFT, TOP, PANEL_WIDTH, ROW_HEIGHT, PANELS_PER_ROW = 130, 50, 230, 18, 3
@@ -75,7 +76,7 @@ class Results:
     def _failover(self, fault, target):
         outcomes = self._outcomes.get((fault, target))
         if not outcomes:
-            return "No failover"
+            return "Not measured" if fault == SWITCHOVER else "No failover"
         return f"{summary((o.pause for o in outcomes), unit=' s')}, {median(o.errors for o in outcomes):.0f} errors"
 
     def load_table(self):
@@ -89,7 +90,8 @@ class Results:
 
     def failover_table(self):
         return table(["Failover pause", *self._targets],
-                     [[fault, *(self._failover(fault, target) for target in self._targets)] for fault in FAULTS])
+                     [[fault, *(self._failover(fault, target) for target in self._targets)]
+                      for fault in (*FAULTS, SWITCHOVER)])
 
     def _panels(self):
         """Returns the title, the values by target and the end of the axis for each panel."""
