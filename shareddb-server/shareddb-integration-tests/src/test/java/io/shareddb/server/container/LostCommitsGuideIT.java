@@ -36,7 +36,7 @@ class LostCommitsGuideIT {
                 .start()) {
             TestNode node = cluster.leader();
             Path programs = Files.readSymbolicLink(Path.of("/proc/" + node.enginePid() + "/exe"))
-                    .getParent();
+                    .resolveSibling("");
             commit(family, node);
             node.kill();
             Files.writeString(work.resolve("inspect.sh"), script(heading, query));
