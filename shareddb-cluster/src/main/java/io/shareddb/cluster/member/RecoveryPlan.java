@@ -2,6 +2,7 @@ package io.shareddb.cluster.member;
 
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.log.position.WriteOrder;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,13 @@ public record RecoveryPlan(
      * @param end the last entry of the chosen node's log
      * @param lastSeq the last transaction, or null if the engines replicate by themselves
      * @param lastCommitMillis the time of the last commit on the former leader's clock, since 1970; 0 without a commit
+     * @param lastWrite the last write of an engine that replicates by itself
      */
-    public record Fork(Position end, @Nullable Long lastSeq, long lastCommitMillis) {
+    public record Fork(Position end, @Nullable Long lastSeq, long lastCommitMillis, WriteOrder lastWrite) {
+        public Fork(Position end, long lastSeq, long lastCommitMillis) {
+            this(end, lastSeq, lastCommitMillis, WriteOrder.NONE);
+        }
+
         /**
          * Returns whether the chosen log has each entry that another node may have applied. By Raft's leader
          * completeness, the chosen log has all entries that were committed before its last term.

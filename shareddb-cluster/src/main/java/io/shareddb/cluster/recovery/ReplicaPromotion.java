@@ -61,13 +61,9 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
             String former,
             String successor,
             String startTime) {
-        long newestWrite = candidates.stream()
-                .mapToLong(candidate -> candidate.fork().lastCommitMillis())
-                .max()
-                .orElseThrow();
         // Engines that replicate by themselves could elect a lagging member, and roll the other members back.
-        Predicate<Candidate> lags = candidate ->
-                candidate.fork().lastSeq() == null && candidate.fork().lastCommitMillis() < newestWrite;
+        Predicate<Candidate> lags = candidate -> candidates.stream()
+                .anyMatch(other -> other.fork().lastWrite().isAfter(candidate.fork().lastWrite()));
         Candidate chosen =
                 candidates.stream().filter(lags.negate()).max(MOST_ADVANCED).orElseThrow();
         Map<String, String> leftOut = new TreeMap<>(unavailable);

@@ -15,6 +15,7 @@ import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.cluster.role.reconcile.ReplicaCopy;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.log.position.WriteOrder;
 import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.DirectoryDisk;
 import io.shareddb.log.segment.Disk;
@@ -227,11 +228,11 @@ class RecoveryTest {
     }
 
     @Test
-    void replicaSetIsPromotedByItsEnginesAndNotByItsLog() throws IOException {
+    void replicaSetIsPromotedByItsEnginesAndNotByItsLogOrAClock() throws IOException {
         Candidate newerEngine =
-                new Candidate(replica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 1), null, 20));
+                new Candidate(replica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 1), null, 10, new WriteOrder(2, 5)));
         Candidate longerLog =
-                new Candidate(otherReplica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 2), null, 10));
+                new Candidate(otherReplica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 2), null, 20, new WriteOrder(1, 6)));
 
         RecoveryPlan plan = promotion(newerEngine, longerLog).plan();
 

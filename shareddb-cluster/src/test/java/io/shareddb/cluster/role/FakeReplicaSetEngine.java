@@ -14,6 +14,7 @@ import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.WriteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,8 +129,8 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     }
 
     @Override
-    public long lastWriteMillis() {
-        return 0;
+    public Write lastWrite() {
+        return new Write(WriteOrder.NONE, 0);
     }
 
     @Override

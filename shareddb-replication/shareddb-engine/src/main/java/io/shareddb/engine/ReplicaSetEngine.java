@@ -2,6 +2,7 @@ package io.shareddb.engine;
 
 import io.shareddb.log.Members;
 import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.position.WriteOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +39,11 @@ public interface ReplicaSetEngine extends Engine {
     /** Returns the current state. Fails if the engine does not respond within {@link #LEADER_READ_TIMEOUT}. */
     MemberState memberState();
 
-    /** Returns the time of a consistent member's last change, in milliseconds since 1970 on its primary's clock. */
-    long lastWriteMillis();
+    /** A change, with its time in milliseconds since 1970 on its primary's clock. */
+    record Write(WriteOrder order, long millis) {}
+
+    /** Returns the last change of a consistent member. */
+    Write lastWrite();
 
     /** Creates the replica set. Fails unless every member is reachable and has never had a configuration. */
     void initiate(Members members);

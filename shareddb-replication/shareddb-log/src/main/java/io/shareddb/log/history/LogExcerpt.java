@@ -169,13 +169,13 @@ public final class LogExcerpt {
         return digest == mark.digest();
     }
 
-    /** Returns the epoch that is open after the last entry. */
-    public long lastEpoch(Collection<? extends PositionCodec> codecs) {
+    /** Returns the state after the last entry. */
+    public CommitPoint lastCommit(Collection<? extends PositionCodec> codecs) {
         TransactionSequencer sequencer = SnapshotMetadata.read(state(), new PositionCodecs(codecs));
         for (long index = span.firstIndex(); index <= span.lastIndex(); index++) {
             sequencer.apply(entry(index), transaction -> {});
         }
-        return sequencer.commitPoint().epoch();
+        return sequencer.commitPoint();
     }
 
     ByteBuffer state() {

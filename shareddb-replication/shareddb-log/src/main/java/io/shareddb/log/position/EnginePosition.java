@@ -37,4 +37,8 @@ public interface EnginePosition {
     default boolean isWithin(TransactionId next) {
         return false;
     }
+
+    default WriteOrder writeOrder() {
+        return WriteOrder.NONE;
+    }
 }

@@ -28,6 +28,11 @@ public class FakeCodec implements PositionCodec {
         }
 
         @Override
+        public WriteOrder writeOrder() {
+            return new WriteOrder(1, number);
+        }
+
+        @Override
         public EnginePosition plus(TransactionId transactionId) {
             return new LastIdPosition(transactionId.text(), ((Id) transactionId).number());
         }

@@ -679,14 +679,14 @@ public final class ClusterMember implements AutoCloseable {
             throw new OperationException(self.name() + " is a voter or reaches one" + ReplicaPromotion.VOTER_ADVICE);
         }
         CommitPoint committed = history.committed();
-        Optional<Long> ownWrite = engine.filter(ReplicaSetProcess.class::isInstance)
-                .map(process -> ((ReplicaSetProcess) process).administer().lastWriteMillis());
+        var ownWrite = engine.filter(ReplicaSetProcess.class::isInstance)
+                .map(process -> ((ReplicaSetProcess) process).administer().lastWrite());
         return log.lastPosition()
                 .thenApply(end -> new Candidate(
                         self,
                         state.term(),
                         state.firstIndex(),
-                        ownWrite.map(millis -> new Fork(end, null, millis))
+                        ownWrite.map(write -> new Fork(end, null, write.millis(), write.order()))
                                 .orElse(new Fork(end, committed.seq(), committed.timestampMillis()))));
     }
 

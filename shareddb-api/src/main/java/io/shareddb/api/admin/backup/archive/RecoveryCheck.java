@@ -5,7 +5,7 @@ import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.cluster.member.RecoveryPlan.Fork;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.log.history.LogExcerpt.Span;
+import io.shareddb.log.history.CommitPoint;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.PositionCodec;
@@ -56,21 +56,22 @@ public record RecoveryCheck(Optional<ObjectStore> target, BackupCodec codec, Lis
         }
         int generation = generations.get(0);
         StoredExcerpt last = store.lastFrom(generation, store.head(generation).last());
-        Span end = last.span();
-        // An engine that replicates by itself has no sequence number, and can be behind its node's log.
-        Long keptSeq = kept.lastSeq();
-        boolean engineLags = keptSeq == null && end.lastMillis() > kept.lastCommitMillis();
-        boolean sameCommit =
-                end.lastMillis() == kept.lastCommitMillis() && (keptSeq == null || keptSeq == end.lastSeq());
-        // A log can also be longer than the archive because it ends with entries of a deposed leader.
-        boolean logLags = end.lastIndex() > kept.end().index()
-                || store.read(generation, last).lastEpoch(families) > kept.end().term();
+        CommitPoint end = store.read(generation, last).lastCommit(families);
         return store.target().inventory().of(cluster).stream()
                 .filter(backup -> backup.canSeedRebuild()
                         && backup.mark().index() > kept.end().index())
                 .map(Backup::lastSeq)
-                .filter(seq -> seq > end.lastSeq())
+                .filter(seq -> seq > end.seq())
                 .max(Long::compare)
-                .or(() -> engineLags || (logLags && !sameCommit) ? Optional.of(end.lastSeq()) : Optional.empty());
+                .or(() -> lacks(kept, end) ? Optional.of(end.seq()) : Optional.empty());
+    }
+
+    private static boolean lacks(Fork kept, CommitPoint end) {
+        if (kept.lastSeq() == null) { // An engine that replicates by itself can be behind or ahead of its node's log.
+            return end.position().writeOrder().isAfter(kept.lastWrite());
+        }
+        boolean sameCommit = end.timestampMillis() == kept.lastCommitMillis() && kept.lastSeq() == end.seq();
+        // A log can also be longer than the archive because it ends with entries of a deposed leader.
+        return !sameCommit && (end.logIndex() > kept.end().index() || end.epoch() > kept.end().term());
     }
 }

@@ -7,6 +7,7 @@ import io.shareddb.cluster.member.RecoveryPlan.Fork;
 import io.shareddb.log.Position;
 import io.shareddb.log.history.CommitPoint;
 import io.shareddb.log.position.FakeCodec;
+import io.shareddb.log.position.WriteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,10 +76,12 @@ class RecoveryCheckTest {
     }
 
     @Test
-    void engineThatReplicatesByItselfCanBeBehindItsLog() {
+    void engineThatReplicatesByItselfIsJudgedByNeitherItsLogNorAClock() {
         Fork log = present();
-        assertThat(check(new Fork(log.end(), null, log.lastCommitMillis()))).isEmpty();
-        assertThat(check(new Fork(log.end(), null, log.lastCommitMillis() - 1))).contains("has newer commits");
+        WriteOrder archived = leader.history().committed().position().writeOrder();
+        WriteOrder earlier = new WriteOrder(archived.term(), archived.counter() - 1);
+        assertThat(check(new Fork(Position.START, null, log.lastCommitMillis() - 1, archived))).isEmpty();
+        assertThat(check(new Fork(log.end(), null, log.lastCommitMillis() + 1, earlier))).contains("has newer commits");
     }
 
     @Test

@@ -102,11 +102,11 @@ final class MongoEngine implements ReplicaSetEngine {
     }
 
     @Override
-    public long lastWriteMillis() {
-        return server.admin("replSetGetStatus")
-                .getDocument("optimes")
-                .getDateTime("lastAppliedWallTime")
-                .getValue();
+    public Write lastWrite() {
+        BsonDocument optimes = server.admin("replSetGetStatus").getDocument("optimes");
+        return new Write(
+                OplogPosition.of(0, optimes.getDocument("appliedOpTime")).writeOrder(),
+                optimes.getDateTime("lastAppliedWallTime").getValue());
     }
 
     private static String describeSync(BsonDocument sync) {

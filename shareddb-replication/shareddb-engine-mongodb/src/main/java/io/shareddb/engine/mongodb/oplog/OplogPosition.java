@@ -2,6 +2,7 @@ package io.shareddb.engine.mongodb.oplog;
 
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
+import io.shareddb.log.position.WriteOrder;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
@@ -61,6 +62,11 @@ public record OplogPosition(long chain, long term, BsonTimestamp timestamp) impl
     @Override
     public boolean leadsTo(EnginePosition later) {
         return later instanceof OplogPosition other && other.chain == Math.max(chain, INITIAL_CHAIN);
+    }
+
+    @Override
+    public WriteOrder writeOrder() {
+        return new WriteOrder(term, timestamp.getValue());
     }
 
     @Override
