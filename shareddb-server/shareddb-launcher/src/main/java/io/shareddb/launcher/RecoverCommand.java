@@ -260,6 +260,7 @@ final class RecoverCommand implements Callable<Integer> {
             }
             var unused = FormatFile.read(layout); // Refuses another format.
             openResources.push(PidFile.acquire(layout.operatorPid())::close);
+            layout.prepareVolumes(); // Refuses a folder whose disk is missing.
             if (ReplicaCopy.read(new FileStateStore(layout.directory())).isPresent()
                     && EngineProvider.all().stream().noneMatch(provider -> provider.holdsReplica(layout.data()))) {
                 throw new RecoveryException(layout.data() + " holds no database (use another survivor, or a backup)");

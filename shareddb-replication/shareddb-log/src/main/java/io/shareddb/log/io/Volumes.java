@@ -27,9 +27,10 @@ public final class Volumes {
      * Sets up an unused folder if it is a new volume. A second call completes the work after a crash.
      *
      * @param ownsFiles whether the files in a new volume are the folder's content; otherwise they stay untouched
+     * @param disposable whether the volume may lose its content, as a tmpfs does at each boot
      * @throws IOException if the folder was a volume, and that volume is missing
      */
-    public static void prepare(Path folder, boolean ownsFiles) throws IOException {
+    public static void prepare(Path folder, boolean ownsFiles, boolean disposable) throws IOException {
         Path marker = folder.resolveSibling(folder.getFileName() + ".volume");
         if (!Files.isDirectory(folder.resolve(HOME))) {
             boolean volume = Files.isDirectory(folder) && isVolume(folder);
@@ -38,17 +39,17 @@ public final class Volumes {
                 throw new IOException("the target of the link " + folder + " is missing");
             }
             // An empty mounted disk has replaced a lost one, but a link may lead to a mount point without its disk.
-            if (Files.exists(marker) && !ownsFiles && (link || !volume)) {
+            // Files outside the home may be an outdated copy that the disk used to cover.
+            if (Files.exists(marker) && (ownsFiles || link || !volume)) {
                 throw new IOException("the disk of " + folder + " is missing. Mount it, or delete " + marker
-                        + " to continue without its files");
+                        + " to continue with the folder's present content");
             }
-            Files.deleteIfExists(marker);
             if (!volume) {
                 return;
             }
             createHome(folder, ownsFiles);
         }
-        if (Files.notExists(marker)) {
+        if (!disposable && Files.notExists(marker)) {
             DurableFiles.write(marker, "");
         }
     }

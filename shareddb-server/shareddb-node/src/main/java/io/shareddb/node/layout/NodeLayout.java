@@ -61,7 +61,7 @@ public record NodeLayout(Path directory) {
                 throw new IOException(
                         folder + " is a mount point or a link with another server's files (expected: empty)");
             }
-            Volumes.prepare(folder, ownsFiles);
+            Volumes.prepare(folder, ownsFiles, /* disposable= */ name.matches("scratch|rebuild|run"));
         }
     }
 

@@ -82,6 +82,32 @@ class NodeLayoutTest {
         assertThatThrownBy(layout::prepareVolumes).hasMessageContaining("is missing");
     }
 
+    @Test
+    void outdatedFilesUnderAMissingDiskStopTheStart() throws IOException {
+        Path folder = link("log");
+        layout.prepareVolumes();
+        Files.createFile(layout.identity());
+
+        Files.delete(folder);
+        Files.createFile(Files.createDirectory(folder).resolve("term"));
+        assertThatThrownBy(layout::prepareVolumes).hasMessageContaining("is missing");
+
+        Files.delete(folder.resolveSibling("log.volume"));
+        layout.prepareVolumes();
+        assertThat(layout.hasLog()).isTrue();
+    }
+
+    @Test
+    void scratchDiskMayBeEmptyAfterAReboot() throws IOException {
+        link("scratch");
+        layout.prepareVolumes();
+
+        Folders.delete(disk);
+        Files.createDirectory(disk);
+        layout.prepareVolumes();
+        assertThat(layout.scratch().getParent()).startsWith(disk);
+    }
+
     private Path link(String name) throws IOException {
         return Files.createSymbolicLink(layout.directory().resolve(name), disk);
     }
