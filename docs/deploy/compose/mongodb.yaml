@@ -7,7 +7,7 @@ name: shareddb-mongodb
 x-node: &node
   image: ${SHAREDDB_IMAGE:-shareddb:mongodb}
   restart: unless-stopped
-  stop_grace_period: 1m
+  stop_grace_period: 6m
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
