@@ -322,7 +322,7 @@ class RecoverCommandTest {
     @Test
     void directoryOfAnUnknownFamilyIsNotChanged() throws IOException {
         createSurvivor(CLOSED_PORT);
-        Files.writeString(new NodeLayout(nodeDirectory).format(), "2 other\n");
+        Files.writeString(new NodeLayout(nodeDirectory).format(), "3 other\n");
 
         assertThat(recover("--yes", "--without-asking").err()).contains("unknown engine family");
         assertThat(isUnchanged()).isTrue();
