@@ -63,7 +63,8 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
             String startTime) {
         // Engines that replicate by themselves could elect a lagging member, and roll the other members back.
         Predicate<Candidate> lags = candidate -> candidates.stream()
-                .anyMatch(other -> other.fork().lastWrite().isAfter(candidate.fork().lastWrite()));
+                .anyMatch(other ->
+                        other.fork().lastWrite().isAfter(candidate.fork().lastWrite()));
         Candidate chosen =
                 candidates.stream().filter(lags.negate()).max(MOST_ADVANCED).orElseThrow();
         Map<String, String> leftOut = new TreeMap<>(unavailable);

@@ -229,10 +229,10 @@ class RecoveryTest {
 
     @Test
     void replicaSetIsPromotedByItsEnginesAndNotByItsLogOrAClock() throws IOException {
-        Candidate newerEngine =
-                new Candidate(replica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 1), null, 10, new WriteOrder(2, 5)));
-        Candidate longerLog =
-                new Candidate(otherReplica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 2), null, 20, new WriteOrder(1, 6)));
+        Candidate newerEngine = new Candidate(
+                replica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 1), null, 10, new WriteOrder(2, 5)));
+        Candidate longerLog = new Candidate(
+                otherReplica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 2), null, 20, new WriteOrder(1, 6)));
 
         RecoveryPlan plan = promotion(newerEngine, longerLog).plan();
 

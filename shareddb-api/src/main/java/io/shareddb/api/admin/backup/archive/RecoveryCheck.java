@@ -72,6 +72,8 @@ public record RecoveryCheck(Optional<ObjectStore> target, BackupCodec codec, Lis
         }
         boolean sameCommit = end.timestampMillis() == kept.lastCommitMillis() && kept.lastSeq() == end.seq();
         // A log can also be longer than the archive because it ends with entries of a deposed leader.
-        return !sameCommit && (end.logIndex() > kept.end().index() || end.epoch() > kept.end().term());
+        return !sameCommit
+                && (end.logIndex() > kept.end().index()
+                        || end.epoch() > kept.end().term());
     }
 }

@@ -80,8 +80,10 @@ class RecoveryCheckTest {
         Fork log = present();
         WriteOrder archived = leader.history().committed().position().writeOrder();
         WriteOrder earlier = new WriteOrder(archived.term(), archived.counter() - 1);
-        assertThat(check(new Fork(Position.START, null, log.lastCommitMillis() - 1, archived))).isEmpty();
-        assertThat(check(new Fork(log.end(), null, log.lastCommitMillis() + 1, earlier))).contains("has newer commits");
+        assertThat(check(new Fork(Position.START, null, log.lastCommitMillis() - 1, archived)))
+                .isEmpty();
+        assertThat(check(new Fork(log.end(), null, log.lastCommitMillis() + 1, earlier)))
+                .contains("has newer commits");
     }
 
     @Test
