@@ -48,6 +48,8 @@ public final class Volumes {
                 return;
             }
             createHome(folder, ownsFiles);
+        } else if (ownsFiles) {
+            throw new IOException(folder + " has a node's files beside " + HOME + " (expected: only one of the two)");
         }
         if (!disposable && Files.notExists(marker)) {
             DurableFiles.write(marker, "");

@@ -108,6 +108,14 @@ class NodeLayoutTest {
         assertThat(layout.scratch().getParent()).startsWith(disk);
     }
 
+    @Test
+    void strayDirectoryDoesNotHideTheLog() throws IOException {
+        Files.createFile(Files.createDirectory(layout.log()).resolve("term"));
+        Files.createDirectory(layout.log().resolve("shareddb.d"));
+
+        assertThatThrownBy(layout::prepareVolumes).hasMessageContaining("beside shareddb.d");
+    }
+
     private Path link(String name) throws IOException {
         return Files.createSymbolicLink(layout.directory().resolve(name), disk);
     }
