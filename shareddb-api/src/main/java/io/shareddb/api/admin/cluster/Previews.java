@@ -70,7 +70,7 @@ public final class Previews {
                     leader));
         }
         return checks.ok("Clients stay connected. Their writes wait until " + target.id() + " has taken over.")
-                .warn("Sessions with temporary tables, user variables or locks on " + leader + " will be closed.")
+                .warn("Sessions with temporary tables, locks or similar state on " + leader + " will be closed.")
                 .build();
     }
 

@@ -83,7 +83,7 @@ class TransferIT {
             statement.execute("INSERT INTO t VALUES (1)");
 
             assertThat(runCli("cluster", "switchover").output())
-                    .containsPattern("a session of root from 127.0.0.1:\\d+ has had an open transaction for \\d+ s");
+                    .containsPattern("a session of root from 127.0.0.1 has had an open transaction for \\d+ s");
             connection.commit();
             assertThat(queryValue(connection, "SELECT id FROM t")).isEqualTo("1");
         }

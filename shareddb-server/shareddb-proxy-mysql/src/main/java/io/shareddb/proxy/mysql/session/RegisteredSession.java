@@ -147,7 +147,7 @@ final class RegisteredSession implements SessionHandle {
                         session.id(),
                         session.isPeer(),
                         login.principal().account().user(),
-                        session.clientAddress(),
+                        session.isPeer() ? login.principal().address().getHostAddress() : session.clientAddress(),
                         login.program(),
                         database.isEmpty() ? null : database,
                         phase(),

@@ -40,6 +40,8 @@ public record Login(String user, String database, Map<String, String> settings, 
     private static final String PEER_LOOKUP = ATTRIBUTE_PREFIX + "lookup";
     private static final String PEER_API = ATTRIBUTE_PREFIX + "for_api";
     private static final String REPLICATION = ATTRIBUTE_PREFIX + "replication";
+    private static final String CLIENT_ADDRESS = "shareddb.client_address";
+    private static final String CLIENT_PORT = "shareddb.client_port";
     private static final String LOGICAL = "database";
     private static final int MAX_NAME_LENGTH = 63;
     private static final int MAX_PARAMETERS = 100;
@@ -135,11 +137,17 @@ public record Login(String user, String database, Map<String, String> settings, 
     public Login complete(InetSocketAddress client, InetSocketAddress server, Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(defaults);
         all.putAll(settings);
-        all.put("shareddb.client_address", NetUtil.toAddressString(client.getAddress()));
-        all.put("shareddb.client_port", Integer.toString(client.getPort()));
+        all.put(CLIENT_ADDRESS, NetUtil.toAddressString(client.getAddress()));
+        all.put(CLIENT_PORT, Integer.toString(client.getPort()));
         all.put("shareddb.client_dialed_address", NetUtil.toAddressString(server.getAddress()));
         all.put("shareddb.client_dialed_port", Integer.toString(server.getPort()));
         return new Login(user, database, all, attributes);
+    }
+
+    /** Returns the client's host and port from {@link #complete}, also if a peer has forwarded the login. */
+    public String clientAddress() {
+        return NetUtil.toSocketAddressString(
+                settings.getOrDefault(CLIENT_ADDRESS, ""), Integer.parseInt(settings.getOrDefault(CLIENT_PORT, "0")));
     }
 
     /** Returns whether the session starts with {@value #READ_ONLY}. */

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.netty.util.NetUtil;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
@@ -384,7 +383,7 @@ public final class ProxySession {
                 session.id(),
                 session.isPeer(),
                 session.login().user(),
-                NetUtil.toSocketAddressString(principal().address()),
+                session.login().clientAddress(),
                 session.setting("application_name"),
                 session.login().database(),
                 current == null ? SessionActivity.Phase.IDLE : current.activity(),
