@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,39 @@ class PostgresSessionFailoverIT {
         for (WireClient client : sessions) {
             assertThat(client.next().type()).isEqualTo(BackendMessages.NOTIFICATION_RESPONSE);
         }
+    }
+
+    @Test
+    void switchoverLetsSessionsReleaseRecentCursorsAndLocks() throws Exception {
+        WireClient reading = open(cluster.follower());
+        WireClient locking = open(cluster.leader());
+        for (boolean locks : List.of(false, true)) {
+            FutureTask<?> switchover = new FutureTask<>(cluster::switchover);
+            new Thread(switchover).start();
+            while (!switchover.isDone()) {
+                if (locks) {
+                    locking.succeed(
+                            "SELECT pg_advisory_lock(1)", "SELECT pg_sleep(0.05)", "SELECT pg_advisory_unlock(1)");
+                } else {
+                    reading.succeed("DECLARE c CURSOR WITH HOLD FOR SELECT pg_sleep(0.05)", "FETCH c", "CLOSE c");
+                }
+            }
+            switchover.get();
+        }
+    }
+
+    @Test
+    void refusedSwitchoverNamesTheAddressOfAForwardedClient() throws IOException {
+        WireClient client = open(cluster.follower(), "BEGIN");
+        String port = String.join("", client.query("SHOW shareddb.client_port")).replaceAll(".*\\[(\\d+)].*", "$1");
+
+        cluster.awaitHealthy();
+        TestNode leader = cluster.leader();
+        leader.send("POST", "/v1/cluster/switchover", "{}");
+
+        Poll.until("the refusal names port " + port, TIMEOUT, () -> leader.send("GET", "/v1/operations", "")
+                .body()
+                .contains(":" + port + " has had an open transaction"));
     }
 
     @Test

@@ -274,7 +274,7 @@ final class Dispatch implements Router.RoutingContext {
 
     @Override
     public boolean hasUnfinishedWork() {
-        return session.state().inTransaction();
+        return session.state().inTransaction() || session.state().isBrieflyPinned();
     }
 
     @Override

@@ -368,9 +368,10 @@ public final class ProxySession {
         if (leader == null || leader.kind() != Backend.Kind.PRIMARY) {
             return ManagedSession.WorkState.NONE;
         }
-        return awaitsFinalState(leader) || isInUse(leader) || leader.status() != TransactionStatus.IDLE
-                ? ManagedSession.WorkState.BUSY
-                : ManagedSession.WorkState.NONE;
+        if (awaitsFinalState(leader) || isInUse(leader) || leader.status() != TransactionStatus.IDLE) {
+            return ManagedSession.WorkState.BUSY;
+        }
+        return state.isBrieflyPinned() ? ManagedSession.WorkState.HOLDS_LOCK : ManagedSession.WorkState.NONE;
     }
 
     /** Describes the session for the management API. */

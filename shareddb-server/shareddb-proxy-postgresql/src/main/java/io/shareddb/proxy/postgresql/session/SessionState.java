@@ -6,6 +6,7 @@ import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,8 @@ final class SessionState {
     private static final int MAX_CUSTOM_SETTINGS = 64;
     private static final int MAX_PORTALS = 16;
     private static final Effects LASTING = Effects.of(Effect.OUTLASTS_ROLLBACK, Effect.ENDS, Effect.COMMITS);
+    private static final Set<StateKind> USUALLY_BRIEF = Set.of(StateKind.ADVISORY_LOCK, StateKind.CURSOR);
+    private static final Duration BRIEF = Duration.ofSeconds(10);
 
     private final SessionMemory memory;
     private final Map<String, Prepared> prepared = new HashMap<>();
@@ -31,6 +34,7 @@ final class SessionState {
     private Classifier.Syntax syntax = Classifier.Syntax.STANDARD;
     private TransactionStatus status = TransactionStatus.IDLE;
     private long transactionStartNanos;
+    private long pinnedSinceNanos;
     private boolean beganWithSnapshot;
     private Effects transactionEffects = Effects.NONE;
     private Effects deferredEffects = Effects.NONE;
@@ -204,6 +208,7 @@ final class SessionState {
         int growth = next.heapBytes() - snapshot.heapBytes();
         if (growth <= 0 || memory.canRetain(growth)) {
             memory.retain(growth);
+            pinnedSinceNanos = snapshot.pins().isEmpty() ? System.nanoTime() : pinnedSinceNanos;
             snapshot = next;
             definedSettings.addAll(customSettings);
             definedSettings.retainAll(next.settings().keySet());
@@ -214,6 +219,13 @@ final class SessionState {
     /** Returns whether the session has state that another connection cannot be given. */
     boolean isPinned() {
         return knowledge != Knowledge.CURRENT || !snapshot.pins().isEmpty();
+    }
+
+    /** Returns whether only locks or cursors pin the session, and will probably end soon. */
+    boolean isBrieflyPinned() {
+        return !snapshot.pins().isEmpty()
+                && USUALLY_BRIEF.containsAll(snapshot.pins())
+                && System.nanoTime() - pinnedSinceNanos < BRIEF.toNanos();
     }
 
     Set<StateKind> pins() {
