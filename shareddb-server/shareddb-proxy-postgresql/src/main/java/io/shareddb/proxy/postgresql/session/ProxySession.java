@@ -1,6 +1,5 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.netty.util.NetUtil;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
@@ -369,9 +368,10 @@ public final class ProxySession {
         if (leader == null || leader.kind() != Backend.Kind.PRIMARY) {
             return ManagedSession.WorkState.NONE;
         }
-        return awaitsFinalState(leader) || isInUse(leader) || leader.status() != TransactionStatus.IDLE
-                ? ManagedSession.WorkState.BUSY
-                : ManagedSession.WorkState.NONE;
+        if (awaitsFinalState(leader) || isInUse(leader) || leader.status() != TransactionStatus.IDLE) {
+            return ManagedSession.WorkState.BUSY;
+        }
+        return state.isBrieflyPinned() ? ManagedSession.WorkState.HOLDS_LOCK : ManagedSession.WorkState.NONE;
     }
 
     /** Describes the session for the management API. */
@@ -384,7 +384,7 @@ public final class ProxySession {
                 session.id(),
                 session.isPeer(),
                 session.login().user(),
-                NetUtil.toSocketAddressString(principal().address()),
+                session.login().clientAddress(),
                 session.setting("application_name"),
                 session.login().database(),
                 current == null ? SessionActivity.Phase.IDLE : current.activity(),
