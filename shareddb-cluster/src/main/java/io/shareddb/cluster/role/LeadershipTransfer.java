@@ -10,6 +10,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.role.Clients;
+import io.shareddb.engine.role.Clients.Work.Kind;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
@@ -560,7 +561,7 @@ final class LeadershipTransfer {
         if (quiesceAttempt < WAIT_DIVISORS.size() && !mayAbortWork()) {
             enter(Phase.PAUSED);
             executor.schedule(RETRY_DELAY, wake);
-        } else if (mayAbortWork() || isAllWork(Clients.Work::expendable)) {
+        } else if (mayAbortWork() || isAllWork(work -> work.kind() == Kind.LOCK)) {
             log.info("{} ends the work of clients: {}", dependencies.selfId(), describeWork());
             closeWrites(true);
         } else if (mode == Mode.IF_QUIET) {
@@ -595,6 +596,11 @@ final class LeadershipTransfer {
             if (poll.equals(workPoll)) {
                 workPoll = null;
                 clientWork = work;
+                if (phase == Phase.QUIESCING
+                        && !isAllWork(open -> open.kind() == Kind.STATEMENT)
+                        && !isInPhaseFor(holdTime().multipliedBy(3).dividedBy(4))) { // They need time to finish.
+                    dependencies.clients().admitStatements();
+                }
                 executor.schedule(phase == Phase.QUIESCING && isQuiet() ? Duration.ZERO : interval, wake);
             }
         }));

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LeadershipTransferTest {
     private static final List<Work> OPEN_TRANSACTION =
-            List.of(new Work("session 7 has had an open transaction", Duration.ofSeconds(40), false));
+            List.of(new Work("session 7 has had an open transaction", Duration.ofSeconds(40), Work.Kind.TRANSACTION));
 
     private final RoleFixture node = new RoleFixture();
 
@@ -95,7 +95,7 @@ class LeadershipTransferTest {
     @Test
     void transferEndsALockAfterWaitingForIt() {
         lead();
-        node.activity = List.of(new Work("session 7 has been idle with a lock", Duration.ZERO, true));
+        node.activity = List.of(new Work("session 7 has been idle with a lock", Duration.ZERO, Work.Kind.LOCK));
         var leader = transferLeadership(false);
         node.executor.advance(Duration.ofSeconds(4));
         assertThat(leader).isNotDone();

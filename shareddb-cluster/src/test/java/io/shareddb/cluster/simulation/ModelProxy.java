@@ -239,7 +239,7 @@ final class ModelProxy implements Clients {
     @Override
     public CompletionStage<List<Work>> unfinishedWork() {
         CompletableFuture<List<Work>> result = new CompletableFuture<>();
-        Work write = new Work("a client has been writing", Duration.ZERO, false);
+        Work write = new Work("a client has been writing", Duration.ZERO, Work.Kind.STATEMENT);
         process.schedule(
                 SimulatedProcess.micros(100), () -> result.complete(Collections.nCopies(activeWrites.size(), write)));
         return result;

@@ -17,9 +17,16 @@ public interface Clients extends ReadEviction.Readers {
      *
      * @param description names the session and its work, such as "session 7 has had an open transaction"
      * @param age the time since the work began
-     * @param expendable whether a switchover ends the work after its wait, even without force
      */
-    record Work(String description, Duration age, boolean expendable) {}
+    record Work(String description, Duration age, Kind kind) {
+        /** The reason why the work is unfinished. */
+        public enum Kind {
+            STATEMENT,
+            TRANSACTION,
+            /** A switchover ends an idle session's lock after its wait, even without force. */
+            LOCK
+        }
+    }
 
     /** Returns the number of sessions that have committed through this node since the previous call. */
     int pollWriterCount();
@@ -35,6 +42,12 @@ public interface Clients extends ReadEviction.Readers {
      * the call. If a new role is published first, each command is therefore either counted or subject to the new role.
      */
     CompletionStage<List<Work>> unfinishedWork();
+
+    /**
+     * Runs the held logins and statements that begin no transaction. An application may need them on a second
+     * connection before it ends its transaction. Later calls of {@link #unfinishedWork} count them.
+     */
+    default void admitStatements() {}
 
     /**
      * Refuses new clients because the node stops, and ends each session between its transactions.

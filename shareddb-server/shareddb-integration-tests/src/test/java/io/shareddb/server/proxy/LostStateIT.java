@@ -326,6 +326,32 @@ class LostStateIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void switchoverAdmitsTheSecondConnectionOfAnOpenTransaction(boolean forwarded) throws Exception {
+        TestProxy entry = forwarded ? follower : leader;
+        try (Connection outer = entry.connect()) {
+            run(outer, "BEGIN", "INSERT INTO orders VALUES ()");
+            leader.cluster.beginSwitchover();
+            FutureTask<String> nested = new FutureTask<>(() -> {
+                try (Connection inner = entry.connect()) {
+                    run(inner, "INSERT INTO orders VALUES ()");
+                    return ProxyEngine.queryValue(inner, "SELECT LAST_INSERT_ID()");
+                }
+            });
+            new Thread(nested).start();
+
+            TestProxy.eventually(() -> {
+                leader.proxy.admitStatements();
+                return nested.isDone();
+            });
+
+            assertThat(nested.get()).isEqualTo("42");
+            run(outer, "COMMIT");
+            switchOver(2);
+        }
+    }
+
     @Test
     void mistypedAssignmentLeavesNoStateToLose() throws Exception {
         try (Connection connection = follower.connect()) {

@@ -74,10 +74,13 @@ final class MongoProxy extends AbstractEndpoint<SessionTable<ManagedSession>> im
         // A transaction can change its connection during the poll, or have none.
         int before = node.transactions().count();
         return super.unfinishedWork()
-                .thenApply(work -> work.isEmpty()
-                                && before + node.transactions().count() > 0
-                        ? List.of(new Work("a disconnected client has had an open transaction", Duration.ZERO, false))
-                        : work);
+                .thenApply(
+                        work -> work.isEmpty() && before + node.transactions().count() > 0
+                                ? List.of(new Work(
+                                        "a disconnected client has had an open transaction",
+                                        Duration.ZERO,
+                                        Work.Kind.TRANSACTION))
+                                : work);
     }
 
     @Override

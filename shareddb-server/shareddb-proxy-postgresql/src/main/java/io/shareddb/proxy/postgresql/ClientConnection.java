@@ -253,6 +253,11 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     }
 
     @Override
+    public void admitStatement() {
+        session().ifPresent(ProxySession::admitStatement);
+    }
+
+    @Override
     public WorkState workState() {
         return session().map(ProxySession::workState).orElse(WorkState.NONE);
     }

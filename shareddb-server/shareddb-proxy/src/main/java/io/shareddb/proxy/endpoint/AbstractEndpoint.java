@@ -229,7 +229,7 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
                 .filter(state -> state != WorkState.NONE)
                 .map(state -> session.activity()
                         .map(activity -> describe(activity, state == WorkState.HOLDS_LOCK))
-                        .orElse(new Work("a session has had unfinished work", Duration.ZERO, false))));
+                        .orElse(new Work("a session has had unfinished work", Duration.ZERO, Work.Kind.STATEMENT))));
     }
 
     /** A forwarded session has another id on the client's node, so only its address identifies it. */
@@ -238,10 +238,18 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
                 + session.client();
         if (session.transactionMillis() >= 0) {
             return new Work(
-                    name + " has had an open transaction", Duration.ofMillis(session.transactionMillis()), false);
+                    name + " has had an open transaction",
+                    Duration.ofMillis(session.transactionMillis()),
+                    Work.Kind.TRANSACTION);
         }
         String work = holdsLock ? " has been idle with a lock" : " has been running a statement";
-        return new Work(name + work, Duration.ofMillis(session.millis()), holdsLock);
+        return new Work(
+                name + work, Duration.ofMillis(session.millis()), holdsLock ? Work.Kind.LOCK : Work.Kind.STATEMENT);
+    }
+
+    @Override
+    public void admitStatements() {
+        sessions.forEach(ManagedSession::admitStatement);
     }
 
     @Override

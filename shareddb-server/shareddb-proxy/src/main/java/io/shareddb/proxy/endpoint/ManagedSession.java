@@ -44,6 +44,9 @@ public interface ManagedSession {
 
     WorkState workState();
 
+    /** Lets a command that a switchover holds run, unless it begins a transaction. It counts as busy from now on. */
+    default void admitStatement() {}
+
     /** Records what this node's engine reports about the running statement. */
     void observe(LongFunction<@Nullable Observation> engine);
 

@@ -32,7 +32,8 @@ final class BackendSelector implements Router.RoutingContext {
                 && !execution.requiresLeader()) {
             return counting.route().role(); // A switchover must not separate a query from its FOUND_ROWS().
         }
-        return switch (Router.route(Router.Role.of(view), requirementOf(execution), this)) {
+        Router.Role role = execution.isAdmitted() && view.writable() ? Router.Role.LEADER : Router.Role.of(view);
+        return switch (Router.route(role, requirementOf(execution), this)) {
             case LOCAL -> ConnectionRole.READER;
             case LEADER -> ConnectionRole.WRITER;
             case WAIT -> null;

@@ -19,12 +19,14 @@ import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.policy.FailurePolicy;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,8 @@ public final class CommandExecutor implements Backend.Owner {
 
     /** The time in which a client or a node usually sends the question that belongs to its last command. */
     private static final Duration FOLLOW_UP = Duration.ofMillis(70);
+
+    private static final Set<Kind> BRIEF_KINDS = Set.of(Kind.READ, Kind.DML, Kind.SET, Kind.USE);
 
     private final Session session;
     private final ClientConnection client;
@@ -232,6 +236,22 @@ public final class CommandExecutor implements Backend.Owner {
         }
         session.state().deferWarnings(writer);
         return steps.readState(() -> {}) || writer.isBusy();
+    }
+
+    /** Runs a held login or statement that leaves nothing for which the switchover would have to wait. */
+    public void admitStatement() {
+        Execution held = active.execution();
+        if (held == null || !held.isWaiting() || !session.state().isAutocommit()) {
+            return;
+        }
+        boolean isBrief = !(held.request() instanceof ClientCommand command)
+                || !command.runsStatement()
+                || (BRIEF_KINDS.contains(command.statement().kind())
+                        && !command.statement().mayPin());
+        if (isBrief) {
+            held.admit();
+            steps.advance();
+        }
     }
 
     /** Reacts to a change of the node's role or of the leader. */

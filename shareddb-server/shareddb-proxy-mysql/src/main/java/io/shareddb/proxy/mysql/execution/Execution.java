@@ -68,6 +68,7 @@ public final class Execution {
     private volatile @Nullable ResponseListener inFlight; // Monitoring reads its age from other threads.
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable LongAdder waiters; // Counts this command while the timer runs.
+    private boolean admitted;
     private boolean requiresLeader;
     private boolean prefersLeader;
     private boolean refusedLocally;
@@ -91,6 +92,15 @@ public final class Execution {
     public Phase phase() {
         ResponseListener response = inFlight;
         return response != null && response.isHeld() ? Phase.AWAITING_COMMIT : phase;
+    }
+
+    /** Lets the command pass a switchover. */
+    void admit() {
+        admitted = true;
+    }
+
+    public boolean isAdmitted() {
+        return admitted && isOpen();
     }
 
     /** Returns whether the command still has to be sent. */

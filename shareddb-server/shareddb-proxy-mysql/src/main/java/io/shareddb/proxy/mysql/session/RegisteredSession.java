@@ -183,7 +183,16 @@ final class RegisteredSession implements SessionHandle {
     }
 
     @Override
+    public void admitStatement() {
+        executor.admitStatement();
+    }
+
+    @Override
     public WorkState workState() {
+        Execution execution = active.execution();
+        if (execution != null && execution.isAdmitted()) {
+            return WorkState.BUSY;
+        }
         Backend writer = session.backends().get(ConnectionRole.WRITER);
         if (session.isClosed() || writer == null || !writer.route().local()) {
             return WorkState.NONE;

@@ -48,6 +48,7 @@ final class Dispatch implements Router.RoutingContext {
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
     private boolean countedAsWaiting;
     private boolean prefersStandby;
+    private boolean admitted;
 
     Dispatch(Session session, Batch batch) {
         this.session = session;
@@ -67,6 +68,15 @@ final class Dispatch implements Router.RoutingContext {
     @Nullable
     CatalogEffects catalog() {
         return catalog;
+    }
+
+    /** Lets the batch pass a switchover, unless it may leave a transaction or a lock. */
+    void admit() {
+        admitted = !batch.has(Effect.BEGINS) && !batch.has(Effect.CHANGES_STATE);
+    }
+
+    boolean isAdmitted() {
+        return admitted;
     }
 
     /** Takes one step. Returns the backend once it is ready, and otherwise null. */
@@ -274,7 +284,7 @@ final class Dispatch implements Router.RoutingContext {
 
     @Override
     public boolean hasUnfinishedWork() {
-        return session.state().inTransaction() || session.state().isBrieflyPinned();
+        return admitted || session.state().inTransaction() || session.state().isBrieflyPinned();
     }
 
     @Override

@@ -245,8 +245,7 @@ public final class ProxySession {
 
     /** Gives up a backend that no longer fits the node's role. */
     public void roleChanged() {
-        Execution current = execution;
-        Optional.ofNullable(current == null ? opening : current.dispatch()).ifPresent(Dispatch::abortConnect);
+        dispatch().ifPresent(Dispatch::abortConnect);
         RoleView role = session.node().host().role();
         withBackend(backend -> {
             if (backend.isStale(role) && !isInUse(backend)) {
@@ -363,7 +362,20 @@ public final class ProxySession {
         }
     }
 
+    private Optional<Dispatch> dispatch() {
+        Execution current = execution;
+        return Optional.ofNullable(current == null ? opening : current.dispatch());
+    }
+
+    /** See {@link ManagedSession#admitStatement}. */
+    public void admitStatement() {
+        dispatch().ifPresent(Dispatch::admit);
+    }
+
     public ManagedSession.WorkState workState() {
+        if (dispatch().filter(Dispatch::isAdmitted).isPresent()) {
+            return ManagedSession.WorkState.BUSY;
+        }
         Backend leader = session.backend();
         if (leader == null || leader.kind() != Backend.Kind.PRIMARY) {
             return ManagedSession.WorkState.NONE;
