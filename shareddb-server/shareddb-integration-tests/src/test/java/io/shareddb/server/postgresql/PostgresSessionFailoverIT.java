@@ -8,6 +8,7 @@ import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the answers that open sessions get when the leader changes or loses its quorum. */
@@ -78,6 +80,7 @@ class PostgresSessionFailoverIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void switchoverLetsSessionsReleaseRecentCursorsAndLocks() throws Exception {
         WireClient reading = open(cluster.follower());
         WireClient locking = open(cluster.leader());
@@ -97,6 +100,7 @@ class PostgresSessionFailoverIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void refusedSwitchoverNamesTheAddressOfAForwardedClient() throws IOException {
         WireClient client = open(cluster.follower(), "BEGIN");
         String port = String.join("", client.query("SHOW shareddb.client_port")).replaceAll(".*\\[(\\d+)].*", "$1");

@@ -212,6 +212,7 @@ public final class ProxySession {
         } else if (awaitsFinalState(backend) && !backend.isQuerying()) {
             backend.query(state.snapshotQuery(), rows -> {
                 backend.finalState(rows.map(StateSnapshot::valuesOf).orElse(SessionValues.NONE));
+                state.onPins(StateSnapshot.of(backend.finalState()).pins());
                 session.reportProgress(backend, Effects.NONE);
             });
         }

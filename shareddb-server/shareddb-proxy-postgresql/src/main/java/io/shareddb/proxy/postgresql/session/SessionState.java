@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ final class SessionState {
     private Classifier.Syntax syntax = Classifier.Syntax.STANDARD;
     private TransactionStatus status = TransactionStatus.IDLE;
     private long transactionStartNanos;
-    private long pinnedSinceNanos;
+    private OptionalLong briefPinNanos = OptionalLong.empty();
     private boolean beganWithSnapshot;
     private Effects transactionEffects = Effects.NONE;
     private Effects deferredEffects = Effects.NONE;
@@ -208,7 +209,7 @@ final class SessionState {
         int growth = next.heapBytes() - snapshot.heapBytes();
         if (growth <= 0 || memory.canRetain(growth)) {
             memory.retain(growth);
-            pinnedSinceNanos = snapshot.pins().isEmpty() ? System.nanoTime() : pinnedSinceNanos;
+            onPins(next.pins());
             snapshot = next;
             definedSettings.addAll(customSettings);
             definedSettings.retainAll(next.settings().keySet());
@@ -223,9 +224,13 @@ final class SessionState {
 
     /** Returns whether only locks or cursors pin the session, and will probably end soon. */
     boolean isBrieflyPinned() {
-        return !snapshot.pins().isEmpty()
-                && USUALLY_BRIEF.containsAll(snapshot.pins())
-                && System.nanoTime() - pinnedSinceNanos < BRIEF.toNanos();
+        return briefPinNanos.isPresent() && System.nanoTime() - briefPinNanos.getAsLong() < BRIEF.toNanos();
+    }
+
+    /** Records the pins that the engine has listed, also for a peer whose snapshots this node does not keep. */
+    void onPins(Set<StateKind> listed) {
+        boolean brief = !listed.isEmpty() && USUALLY_BRIEF.containsAll(listed);
+        briefPinNanos = brief ? OptionalLong.of(briefPinNanos.orElseGet(System::nanoTime)) : OptionalLong.empty();
     }
 
     Set<StateKind> pins() {
