@@ -41,7 +41,7 @@ class LostCommitsGuideIT {
             node.kill();
             Files.writeString(work.resolve("inspect.sh"), script(heading, query));
             Shell shell = new Shell(work, Map.of("ENGINE", programs.toString()));
-            shell.run("cp -a " + node.directory().resolve("data") + " copy");
+            shell.run("cp -r " + node.directory().resolve("data") + " copy");
 
             // A user namespace hides the root account, which the engines refuse.
             assertThat(shell.run("PATH=$ENGINE:$PATH timeout 90 unshare --user bash inspect.sh"))
