@@ -222,6 +222,24 @@ class MongoProxyIT {
     }
 
     @Test
+    void refusedSwitchoverNamesAForwardedTransaction() throws Exception {
+        items.insertOne(new Document("_id", 1));
+        cluster.awaitHealthy();
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            items.insertOne(session, new Document("_id", 2));
+
+            entry.send("POST", "/v1/cluster/switchover", "{}");
+
+            Poll.until(
+                    "the refusal names the session", ReplicaSet.TIMEOUT, () -> entry.send("GET", "/v1/operations", "")
+                            .body()
+                            .matches("(?s).*a session of root from \\S+ has had an open transaction.*"));
+            session.commitTransaction();
+        }
+    }
+
+    @Test
     void cursorsAndRunningReadsSurviveASwitchover() throws Exception {
         items.insertMany(IntStream.range(0, 6)
                 .mapToObj(id -> new Document("_id", id).append("text", "x".repeat(id * 5_000)))

@@ -5,6 +5,7 @@ import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.endpoint.AbstractSessionMonitor;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
 import io.shareddb.proxy.mongodb.session.Session;
+import io.shareddb.proxy.stats.SessionActivity;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,14 @@ public final class MongoSessionMonitor extends AbstractSessionMonitor {
         super(node.sessions());
         this.node = node;
         this.apiPort = apiPort;
+    }
+
+    /** Omits forwarded sessions, which the clients' nodes list and end. */
+    @Override
+    public CompletionStage<List<SessionActivity>> all() {
+        return super.all()
+                .thenApply(
+                        all -> all.stream().filter(session -> !session.peer()).toList());
     }
 
     @Override

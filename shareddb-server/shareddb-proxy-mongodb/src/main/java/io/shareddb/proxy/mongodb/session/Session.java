@@ -341,7 +341,7 @@ public final class Session implements ManagedSession {
 
     @Override
     public Optional<SessionActivity> activity() {
-        if (lastCommand == null || !login.isLoggedIn() || origin != Origin.CLIENT) {
+        if (lastCommand == null || !login.isLoggedIn() || origin == Origin.API) {
             return Optional.empty();
         }
         Exchange current = exchange;
@@ -354,9 +354,9 @@ public final class Session implements ManagedSession {
         long nanos = System.nanoTime() - (current == null ? idleSinceNanos : current.receivedNanos());
         return Optional.of(new SessionActivity(
                 id,
-                false,
+                isPeer(),
                 login.user(),
-                NetUtil.toSocketAddressString(address),
+                NetUtil.toSocketAddressString(login.identity().address()),
                 login.program(),
                 lastCommand.database(),
                 phase,
