@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * NONE → WAITING     clients continue until a successor confirms that it has applied every commit
- *      → QUIESCING   new client work is held while running work finishes; each attempt allows more time
+ *      → QUIESCING   new client work is held while running work finishes; the first attempt is short
  *          ⇅
  *        PAUSED      some work did not finish; clients continue, because it may depend on a held statement
  *      → BLOCKED     all attempts of a drain or a stop have failed; WAITING resumes when the long work has ended
@@ -51,7 +51,10 @@ final class LeadershipTransfer {
     private static final int MAX_NAMED_SESSIONS = 5;
 
     /** For each attempt, the divisor of {@link RoleSettings#switchoverWait}. */
-    private static final List<Integer> WAIT_DIVISORS = List.of(16, 4, 1);
+    private static final List<Integer> WAIT_DIVISORS = List.of(16, 1, 1);
+
+    /** The attempt that admits nested transactions. The next one does not, because slow clients can look alike. */
+    private static final int NESTING_ATTEMPT = 2;
 
     /** The longest wait of a switchover for its successor. It ends before a peer's request times out. */
     private static final Duration SWITCHOVER_PATIENCE = Duration.ofSeconds(10);
@@ -531,9 +534,7 @@ final class LeadershipTransfer {
                 pollClientWork(POLL_INTERVAL);
             }
         } else if (phase == Phase.BLOCKED) {
-            Duration wait = settings.switchoverWait();
-            if (mayAbortWork()
-                    || (isInPhaseFor(wait) && isAllWork(work -> work.age().compareTo(wait) < 0))) {
+            if (mayAbortWork() || (isInPhaseFor(settings.switchoverWait()) && isAllWork(this::isRecent))) {
                 await(Phase.WAITING, awaited);
             } else {
                 pollClientWork(CANDIDATE_POLL_INTERVAL);
@@ -557,8 +558,13 @@ final class LeadershipTransfer {
         return clientWork != null && clientWork.stream().allMatch(condition);
     }
 
+    private boolean isRecent(Clients.Work work) {
+        return work.age().compareTo(settings.switchoverWait()) < 0;
+    }
+
     private void onHoldExpired() {
-        if (quiesceAttempt < WAIT_DIVISORS.size() && !mayAbortWork()) {
+        boolean mayPassLater = quiesceAttempt == 1 || isAllWork(this::isRecent);
+        if (quiesceAttempt < WAIT_DIVISORS.size() && mayPassLater && !mayAbortWork()) {
             enter(Phase.PAUSED);
             executor.schedule(RETRY_DELAY, wake);
         } else if (mayAbortWork() || isAllWork(work -> work.kind() == Kind.LOCK)) {
@@ -590,20 +596,27 @@ final class LeadershipTransfer {
         if (workPoll != null) {
             return;
         }
-        CompletionStage<List<Clients.Work>> poll = dependencies.clients().unfinishedWork();
+        CompletionStage<List<Clients.Work>> poll =
+                admitStatements().thenCompose(done -> dependencies.clients().unfinishedWork());
         workPoll = poll;
         poll.whenComplete((work, failure) -> executor.execute(() -> {
             if (poll.equals(workPoll)) {
                 workPoll = null;
                 clientWork = work;
-                if (phase == Phase.QUIESCING
-                        && !isAllWork(open -> open.kind() == Kind.STATEMENT)
-                        && !isInPhaseFor(holdTime().multipliedBy(3).dividedBy(4))) { // They need time to finish.
-                    dependencies.clients().admitStatements();
-                }
                 executor.schedule(phase == Phase.QUIESCING && isQuiet() ? Duration.ZERO : interval, wake);
             }
         }));
+    }
+
+    /** Admits nothing in the last quarter of an attempt, so that the admitted statements can finish. */
+    private CompletionStage<Void> admitStatements() {
+        boolean admits = phase == Phase.QUIESCING
+                && clientWork != null
+                && !isAllWork(work -> work.kind() == Kind.STATEMENT)
+                && !isInPhaseFor(holdTime().multipliedBy(3).dividedBy(4));
+        return admits
+                ? dependencies.clients().admitStatements(quiesceAttempt == NESTING_ATTEMPT)
+                : CompletableFuture.completedFuture(null);
     }
 
     private void closeWrites(boolean writable) {

@@ -46,8 +46,12 @@ public interface Clients extends ReadEviction.Readers {
     /**
      * Runs the held logins and statements that begin no transaction. An application may need them on a second
      * connection before it ends its transaction. Later calls of {@link #unfinishedWork} count them.
+     *
+     * @param nested whether to run also those transactions and locks for which stalled transactions probably wait
      */
-    default void admitStatements() {}
+    default CompletionStage<Void> admitStatements(boolean nested) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /**
      * Refuses new clients because the node stops, and ends each session between its transactions.

@@ -327,22 +327,27 @@ class LostStateIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void switchoverAdmitsTheSecondConnectionOfAnOpenTransaction(boolean forwarded) throws Exception {
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void switchoverAdmitsTheSecondConnectionOfAnOpenTransaction(boolean forwarded, boolean transactional)
+            throws Exception {
         TestProxy entry = forwarded ? follower : leader;
         try (Connection outer = entry.connect()) {
             run(outer, "BEGIN", "INSERT INTO orders VALUES ()");
             leader.cluster.beginSwitchover();
             FutureTask<String> nested = new FutureTask<>(() -> {
                 try (Connection inner = entry.connect()) {
-                    run(inner, "INSERT INTO orders VALUES ()");
+                    String insert = "INSERT INTO orders VALUES ()";
+                    run(inner, (transactional ? "BEGIN;" + insert + ";COMMIT" : insert).split(";", -1));
                     return ProxyEngine.queryValue(inner, "SELECT LAST_INSERT_ID()");
                 }
             });
             new Thread(nested).start();
 
             TestProxy.eventually(() -> {
-                leader.proxy.admitStatements();
+                leader.proxy
+                        .admitStatements(transactional)
+                        .toCompletableFuture()
+                        .join();
                 return nested.isDone();
             });
 

@@ -253,8 +253,8 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     }
 
     @Override
-    public void admitStatement() {
-        session().ifPresent(ProxySession::admitStatement);
+    public void admitStatement(boolean always) {
+        session().ifPresent(current -> current.admitStatement(always));
     }
 
     @Override

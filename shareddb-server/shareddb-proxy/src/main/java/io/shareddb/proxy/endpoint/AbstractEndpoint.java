@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -248,8 +249,9 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
     }
 
     @Override
-    public void admitStatements() {
-        sessions.forEach(ManagedSession::admitStatement);
+    public CompletionStage<Void> admitStatements(boolean nested) {
+        sessions.forEach(session -> session.admitStatement(false));
+        return nested ? NestedTransactions.admit(sessions) : CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -44,8 +44,12 @@ public interface ManagedSession {
 
     WorkState workState();
 
-    /** Lets a command that a switchover holds run, unless it begins a transaction. It counts as busy from now on. */
-    default void admitStatement() {}
+    /**
+     * Runs the command that a switchover holds. The session counts as busy from now on.
+     *
+     * @param always whether the command may begin a transaction or take a lock
+     */
+    default void admitStatement(boolean always) {}
 
     /** Records what this node's engine reports about the running statement. */
     void observe(LongFunction<@Nullable Observation> engine);

@@ -238,17 +238,17 @@ public final class CommandExecutor implements Backend.Owner {
         return steps.readState(() -> {}) || writer.isBusy();
     }
 
-    /** Runs a held login or statement that leaves nothing for which the switchover would have to wait. */
-    public void admitStatement() {
+    /** Runs the command that a switchover holds. Unless {@code always}, it must leave no transaction or lock. */
+    public void admitStatement(boolean always) {
         Execution held = active.execution();
-        if (held == null || !held.isWaiting() || !session.state().isAutocommit()) {
+        if (held == null || !held.isWaiting()) {
             return;
         }
         boolean isBrief = !(held.request() instanceof ClientCommand command)
                 || !command.runsStatement()
                 || (BRIEF_KINDS.contains(command.statement().kind())
                         && !command.statement().mayPin());
-        if (isBrief) {
+        if (always || (isBrief && session.state().isAutocommit())) {
             held.admit();
             steps.advance();
         }

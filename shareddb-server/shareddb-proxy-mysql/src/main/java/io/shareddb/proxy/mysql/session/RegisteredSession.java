@@ -183,8 +183,8 @@ final class RegisteredSession implements SessionHandle {
     }
 
     @Override
-    public void admitStatement() {
-        executor.admitStatement();
+    public void admitStatement(boolean always) {
+        executor.admitStatement(always);
     }
 
     @Override

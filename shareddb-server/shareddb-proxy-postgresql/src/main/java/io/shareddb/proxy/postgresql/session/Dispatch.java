@@ -70,9 +70,9 @@ final class Dispatch implements Router.RoutingContext {
         return catalog;
     }
 
-    /** Lets the batch pass a switchover, unless it may leave a transaction or a lock. */
-    void admit() {
-        admitted = !batch.has(Effect.BEGINS) && !batch.has(Effect.CHANGES_STATE);
+    /** Lets the batch pass a switchover. Unless {@code always}, it must leave no transaction or lock. */
+    void admit(boolean always) {
+        admitted |= always || !(batch.has(Effect.BEGINS) || batch.has(Effect.CHANGES_STATE));
     }
 
     boolean isAdmitted() {

@@ -369,8 +369,8 @@ public final class ProxySession {
     }
 
     /** See {@link ManagedSession#admitStatement}. */
-    public void admitStatement() {
-        dispatch().ifPresent(Dispatch::admit);
+    public void admitStatement(boolean always) {
+        dispatch().ifPresent(held -> held.admit(always));
     }
 
     public ManagedSession.WorkState workState() {
