@@ -31,6 +31,7 @@ record ProgramStateScenario(TestCluster cluster) {
             "CREATE TRIGGER d BEFORE INSERT ON freed FOR EACH ROW SET NEW.n = (@last := 1)",
             "CREATE VIEW seen AS SELECT n FROM locking",
             "CREATE PROCEDURE quiet() SELECT COUNT(*) FROM locking",
+            "CREATE PROCEDURE keeps() CREATE TEMPORARY TABLE kept (n INT)",
             "CREATE PROCEDURE caller() CALL take()",
             "CREATE PROCEDURE take() DO 'it''s', GET_LOCK('call#', 0)",
             "CREATE PROCEDURE give() DO RELEASE_LOCK('call#')",
@@ -57,6 +58,7 @@ record ProgramStateScenario(TestCluster cluster) {
     private static final List<String> STATEFUL_SCRIPTS = List.of(
             "CALL caller()",
             "CALL fails()",
+            "USE mysql; CALL programs#.keeps(); USE programs#",
             "CALL zählen()",
             "SELECT named('function#')",
             "INSERT INTO plain VALUES (named('insert#'))",

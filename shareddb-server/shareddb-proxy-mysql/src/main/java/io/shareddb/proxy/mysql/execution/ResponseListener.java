@@ -91,6 +91,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     final boolean carriesBegin; // The command travels with the BEGIN of its transaction.
     private final Execution execution;
     private final ResponseStream stream;
+    private final String initialDatabase;
     private @Nullable Map<String, String> variables;
     private boolean stateChanged;
     private boolean stateChangeExplained; // True if the state change has a known cause.
@@ -112,6 +113,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         this.execution = execution;
         this.request = request;
         this.backend = backend;
+        this.initialDatabase = backend.database();
         this.carriesBegin = session.state().deferredBegin().isPendingOn(backend);
         this.stream = new ResponseStream(
                 Objects.requireNonNullElse(request.responseType(), ResponseStream.ResponseType.RESULTS),
@@ -308,7 +310,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         }
         stateChangeExplained |= isStateChangeExplained();
         // An engine reports its return from the database of a trigger or a routine as a change of state.
-        leftDatabase |= !ok.changes().isEmpty() && ok.changes().contains(new SessionChange.Schema(backend.database()));
+        leftDatabase |= !ok.changes().isEmpty() && ok.changes().contains(new SessionChange.Schema(initialDatabase));
         backend.applySessionChanges(ok.changes());
         if (request.statement().hasOwnSettings()) {
             backend.expectSettingsRestore();
