@@ -169,6 +169,7 @@ final class ClusterRoutes implements AutoCloseable {
             backup = client.awaitSuccess(client.upload(client.download(BackupClient.path(backup) + "/file", 0)));
         } else if (route == Route.ROLLBACK) {
             cell.settle(database);
+            awaitArchived(); // The log numbers MongoDB's writes only after the engines have acknowledged them.
         }
         Map<String, String> expected = database.read();
         cluster.awaitHealthy();
