@@ -6,12 +6,14 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.RecoveryPlan.Fork;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.recovery.Recovery;
 import io.shareddb.cluster.recovery.RecoveryException;
 import io.shareddb.cluster.recovery.Survivor;
 import io.shareddb.cluster.role.reconcile.ReplicaCopy;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
@@ -22,6 +24,7 @@ import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.PositionCodec;
+import io.shareddb.log.position.WriteOrder;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
@@ -34,6 +37,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -97,20 +101,19 @@ final class RecoverCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         LoggingSetup.suppressDebugMessages();
         Map<Setting, String> flags =
                 SettingOptions.specifiedValues(spec.commandLine().getParseResult());
         flags.putIfAbsent(Setting.CLUSTER_SIZE, "1"); // This makes PEERS optional; the members are already known.
         flags.putIfAbsent(Setting.LOG_LEVEL, "ERROR");
         RemainingNodes otherNodes;
-        RecoveryCheck archive = new RecoveryCheck(Optional.empty(), new BackupCodec("", ""), families());
+        Optional<NodeConfig> settings = Optional.empty();
         List<Path> dataDirectories = new ArrayList<>(directories);
         try {
             NodeConfig config = readConfig(System.getenv(), flags, directories);
             LoggingSetup.apply(config.logging());
-            archive = new RecoveryCheck(
-                    config.backups().target(), config.backups().codec(), families());
+            settings = Optional.of(config);
             otherNodes = RemainingNodes.of(config);
             if (dataDirectories.isEmpty()) {
                 dataDirectories.add(config.dataDirectory());
@@ -126,13 +129,13 @@ final class RecoverCommand implements Callable<Integer> {
             for (Path dataDirectory : dataDirectories) {
                 locked.add(dataDirectory);
             }
-            return recover(locked.survivors, remaining, archive);
+            return recover(locked.survivors, remaining, settings);
         } catch (RecoveryException | StateException e) {
             throw new CommandException(ExitCodes.REFUSED, e);
         } catch (DirectoryInUseException e) {
             throw new CommandException(
                     ExitCodes.REFUSED, e.getMessage() + ". Stop that node first. Nothing was changed.");
-        } catch (IOException e) {
+        } catch (IOException | EngineException e) {
             throw new CommandException(ExitCodes.CANNOT_START, FailureText.of(e));
         }
     }
@@ -143,7 +146,40 @@ final class RecoverCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private int recover(List<Survivor> survivors, RemainingNodes remaining, RecoveryCheck archive) throws IOException {
+    private static void checkArchive(Recovery recovery, Optional<NodeConfig> settings)
+            throws IOException, InterruptedException {
+        RecoveryCheck archive = new RecoveryCheck(
+                settings.flatMap(config -> config.backups().target()),
+                settings.map(config -> config.backups().codec()).orElseGet(() -> new BackupCodec("", "")),
+                families());
+        Survivor chosen = recovery.chosen();
+        Fork kept = archive.target().isEmpty() ? chosen.fork() : keptState(chosen, settings.orElseThrow());
+        archive.findObstacle(recovery.plan().former(), kept, chosen.store()).ifPresent(obstacle -> {
+            throw new RecoveryException(obstacle + " Nothing was changed.");
+        });
+    }
+
+    /** Asks the engine of a replica set's member, because that engine can be behind or ahead of its node's log. */
+    private static Fork keptState(Survivor survivor, NodeConfig config) throws IOException, InterruptedException {
+        NodeLayout layout =
+                new NodeLayout(Path.of(survivor.location()).toAbsolutePath().normalize());
+        for (EngineProvider provider : EngineProvider.all()) {
+            if (ReplicaCopy.read(survivor.store()).isPresent() && provider.holdsReplica(layout.data())) {
+                UserPrincipal owner = Files.getOwner(layout.data());
+                if ("root".equals(System.getProperty("user.name"))
+                        && !owner.getName().equals("root")) {
+                    throw new RecoveryException(
+                            "The engine would create files as root. Run the command as " + owner + ".");
+                }
+                WriteOrder lastWrite = provider.lastReplicaWrite(config.engine(), layout.directory());
+                return new Fork(survivor.lastPosition(), null, 0, lastWrite);
+            }
+        }
+        return survivor.fork();
+    }
+
+    private int recover(List<Survivor> survivors, RemainingNodes remaining, Optional<NodeConfig> settings)
+            throws IOException, InterruptedException {
         Terminal terminal = Terminal.of(spec);
         remaining.probeAll(survivors);
         Report report = new Report(survivors, remaining);
@@ -160,11 +196,7 @@ final class RecoverCommand implements Callable<Integer> {
             remaining.checkNoneIsAhead(recovery.chosen());
             terminal.print(report.describePlan(recovery));
             if (!ignoreArchive && !discardUnapplied) {
-                Survivor chosen = recovery.chosen();
-                archive.findObstacle(recovery.plan().former(), chosen.fork(), chosen.store())
-                        .ifPresent(obstacle -> {
-                            throw new RecoveryException(obstacle + " Nothing was changed.");
-                        });
+                checkArchive(recovery, settings);
             }
             Optional<String> uncertainty = withoutAsking ? Optional.empty() : remaining.describeUncertainty();
             if (!confirmed) {

@@ -9,6 +9,7 @@ import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.mongodb.backup.ScratchMongod;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.MongoFamily;
+import io.shareddb.engine.mongodb.oplog.StoppedMember;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.engine.spi.EngineConfig;
@@ -17,6 +18,7 @@ import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.engine.spi.ExternalServer;
 import io.shareddb.engine.spi.Feature;
+import io.shareddb.log.position.WriteOrder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,6 +72,11 @@ public final class MongoProvider implements EngineProvider {
     @Override
     public boolean holdsReplica(Path directory) {
         return !ManagedMongo.isEmpty(directory);
+    }
+
+    @Override
+    public WriteOrder lastReplicaWrite(EngineConfig config, Path directory) throws IOException, InterruptedException {
+        return StoppedMember.lastWrite(MongodProgram.locate(config), directory);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.NoEngineException;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.sql.Undo;
+import io.shareddb.log.position.WriteOrder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,6 +117,15 @@ public interface EngineProvider {
      */
     default boolean holdsReplica(Path directory) {
         return false;
+    }
+
+    /**
+     * Returns the last write that a stopped member of a replica set would keep. Blocks, because it runs the engine.
+     *
+     * @param directory the node's data directory, whose {@code data/} {@linkplain #holdsReplica holds a replica}
+     */
+    default WriteOrder lastReplicaWrite(EngineConfig config, Path directory) throws IOException, InterruptedException {
+        return WriteOrder.NONE;
     }
 
     /** Returns the share of a machine's spare memory that the engine's own cache should use, from 0 to 1. */

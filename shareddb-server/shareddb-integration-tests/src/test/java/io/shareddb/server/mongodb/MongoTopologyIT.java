@@ -12,6 +12,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
+import io.shareddb.server.endtoend.ApiClient;
 import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.LeaderlessAccess;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests losses and changes that need a cluster of their own. */
 @Tag(Tags.MONGODB)
@@ -57,8 +59,7 @@ class MongoTopologyIT {
             LeaderlessAccess.assertOnlyTheLocalTokenAdministers(survivor, "root");
 
             survivor.kill();
-            Launcher.Outcome recovery =
-                    Launcher.run(cluster.directory(), survivor.environment(), "cluster", "recover", "--yes");
+            Launcher.Outcome recovery = recover(cluster, survivor);
             assertThat(recovery.exitCode()).as(recovery.output()).isZero();
             survivor.start();
             cluster.awaitHealthy();
@@ -73,6 +74,58 @@ class MongoTopologyIT {
             set.add(added, "moved");
             set.assertEverywhere("before", "alone", "moved");
         }
+    }
+
+    @Test
+    void recoveryComparesTheArchiveWithTheEngineInsteadOfTheLog(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = builder()
+                .nodes(2)
+                .set(Setting.BACKUP_KEY, "k".repeat(32))
+                .set(
+                        Setting.BACKUP_TARGET,
+                        Files.createDirectory(directory.resolve("target")).toString())
+                .set(Setting.BACKUP_ARCHIVE_DELAY, "1s")
+                .start()) {
+            ReplicaSet set = new ReplicaSet(cluster);
+            TestNode survivor = cluster.follower();
+            Path data = Layout.of(survivor).data();
+            survivor.kill();
+            Folders.copy(data, directory.resolve("lagging"));
+            survivor.start();
+            cluster.awaitHealthy();
+            set.add(survivor, "archived");
+            awaitArchiveOfNewBackup(cluster.leader());
+            set.assertEverywhere("archived");
+            LeaderlessAccess.othersInKillOrder(cluster, survivor).forEach(TestNode::kill);
+            survivor.kill();
+
+            Files.move(data, directory.resolve("current"));
+            Files.move(directory.resolve("lagging"), data);
+            assertThat(recover(cluster, survivor).output()).contains("has newer commits", "Nothing was changed");
+
+            Folders.delete(data);
+            Files.move(directory.resolve("current"), data);
+            Launcher.Outcome recovery = recover(cluster, survivor);
+            assertThat(recovery.exitCode()).as(recovery.output()).isZero();
+            survivor.start();
+            cluster.awaitHealthy();
+            set.assertEverywhere("archived");
+        }
+    }
+
+    /** A backup waits until the log has every earlier write. */
+    private static void awaitArchiveOfNewBackup(TestNode leader) throws Exception {
+        ReplicaSet.run(leader, "backup", "create", "--wait");
+        long seq = leader.committedSeq();
+        ApiClient api = ApiClient.withToken(leader, "read");
+        Poll.until(
+                "the archive has transaction " + seq,
+                ReplicaSet.TIMEOUT,
+                () -> api.get("/v1/cluster").json().at("/archive/toSeq").asLong(-1) >= seq);
+    }
+
+    private static Launcher.Outcome recover(TestCluster cluster, TestNode survivor) throws Exception {
+        return Launcher.run(cluster.directory(), survivor.environment(), "cluster", "recover", "--yes");
     }
 
     @Test

@@ -115,8 +115,7 @@ public final class ScratchMongod implements ScratchInstance {
         } finally {
             scratch.server.kill();
         }
-        Mongod standalone =
-                new Mongod(home, directory, List.of("--bind_ip=127.0.0.1", "--setParameter=ttlMonitorEnabled=false"));
+        Mongod standalone = Mongod.standalone(home);
         try {
             standalone.awaitReady();
             var unused = Storage.call(

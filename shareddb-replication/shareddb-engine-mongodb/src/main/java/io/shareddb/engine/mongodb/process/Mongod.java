@@ -89,6 +89,12 @@ public final class Mongod {
         this.client = connect(home);
     }
 
+    /** Starts a server that ignores its replica set and expires no documents, without waiting for it. */
+    public static Mongod standalone(Home home) throws IOException {
+        return new Mongod(
+                home, home.directory(), List.of("--bind_ip=127.0.0.1", "--setParameter=ttlMonitorEnabled=false"));
+    }
+
     private static MongoClient connect(Home home) {
         return MongoClients.create(MongoClientSettings.builder()
                 .applicationName("shareddb-operator")
