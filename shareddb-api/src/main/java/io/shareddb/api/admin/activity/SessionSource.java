@@ -46,7 +46,7 @@ public interface SessionSource {
      *     is none
      * @param rowsRead the rows read by the current statement; null if the engine does not report them
      * @param transaction the open transaction; null if there is none
-     * @param tiedBy the reasons why the session is pinned to the leader; empty if any node can serve its reads
+     * @param pinnedBy the reasons why the session is pinned to the leader; empty if any node can serve its reads
      * @param blockedBy the session that holds the row lock that this session waits for
      */
     record SessionView(
@@ -63,10 +63,10 @@ public interface SessionSource {
             @Nullable String statement,
             @Nullable Long rowsRead,
             @Nullable OpenTransaction transaction,
-            List<String> tiedBy,
+            List<String> pinnedBy,
             @Nullable String blockedBy) {
         public SessionView {
-            tiedBy = List.copyOf(tiedBy);
+            pinnedBy = List.copyOf(pinnedBy);
         }
 
         /**
@@ -98,7 +98,7 @@ public interface SessionSource {
                     statement,
                     remote.rowsRead,
                     remote.transaction == null ? transaction : remote.transaction,
-                    tiedBy,
+                    pinnedBy,
                     blocker);
         }
     }

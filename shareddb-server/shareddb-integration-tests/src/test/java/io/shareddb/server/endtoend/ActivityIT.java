@@ -134,7 +134,7 @@ class ActivityIT {
             assertThat(idle.path("state").asText()).isEqualTo("idle in transaction");
             assertThat(idle.path("statement").asText()).contains("price = 11");
             assertThat(idle.path("transaction").path("rows").asInt()).isEqualTo(1);
-            assertThat(idle.path("tiedBy").toString()).contains("transaction");
+            assertThat(idle.path("pinnedBy").toString()).contains("transaction");
 
             awaitItem(
                     leader,

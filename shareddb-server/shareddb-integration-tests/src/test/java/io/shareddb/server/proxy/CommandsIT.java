@@ -233,12 +233,12 @@ class CommandsIT {
     private static String pinReasons(RawClient client) throws Exception {
         for (ReceivedPacket row : client.query("SHOW SHAREDDB STATUS")) {
             String text = row.buffer().toString(StandardCharsets.ISO_8859_1);
-            int offset = text.indexOf("session_tied_by");
+            int offset = text.indexOf("session_pinned_by");
             if (offset == 1) {
-                return text.substring(offset + "session_tied_by".length() + 1);
+                return text.substring(offset + "session_pinned_by".length() + 1);
             }
         }
-        throw new AssertionError("the status has no row session_tied_by");
+        throw new AssertionError("the status has no row session_pinned_by");
     }
 
     @Test

@@ -818,7 +818,7 @@ class FollowerProxyIT {
                 assertThat(rows)
                         .containsEntry("session_consistency", "node")
                         .containsEntry("session_min_seq", "9")
-                        .containsEntry("session_tied_by", "")
+                        .containsEntry("session_pinned_by", "")
                         .containsEntry("committed_seq", "6");
             }
         } finally {

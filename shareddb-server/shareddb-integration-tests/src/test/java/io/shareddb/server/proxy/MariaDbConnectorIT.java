@@ -120,12 +120,12 @@ class MariaDbConnectorIT {
         try (Statement statement = connection.createStatement();
                 ResultSet status = statement.executeQuery("SHOW SHAREDDB STATUS")) {
             while (status.next()) {
-                if (status.getString("Variable_name").equals("session_tied_by")) {
+                if (status.getString("Variable_name").equals("session_pinned_by")) {
                     return status.getString("Value");
                 }
             }
         }
-        throw new AssertionError("the status has no row session_tied_by");
+        throw new AssertionError("the status has no row session_pinned_by");
     }
 
     @ParameterizedTest

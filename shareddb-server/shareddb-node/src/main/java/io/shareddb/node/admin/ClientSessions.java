@@ -53,7 +53,7 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
     private NodeSession describe(
             SessionActivity session, @Nullable ConnectionActivity connection, Map<Long, Long> sessionsByConnection) {
         boolean usesBackend = session.connection() != 0
-                && (session.phase() != Phase.IDLE || !session.tiedBy().isEmpty());
+                && (session.phase() != Phase.IDLE || !session.pinnedBy().isEmpty());
         Long blocker = connection == null ? null : sessionsByConnection.get(connection.blockedBy());
         String engineState = connection == null ? "" : connection.state();
         SessionView view = new SessionView(
@@ -70,7 +70,7 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
                 session.statement() == null ? null : sessions.redact(session.statement()),
                 session.phase() == Phase.IDLE || connection == null ? null : connection.rowsRead(),
                 transaction(session, connection),
-                session.tiedBy(),
+                session.pinnedBy(),
                 blocker == null ? null : Long.toString(blocker));
         boolean usesRemoteBackend = usesBackend && !session.local();
         return new NodeSession(view, session.peer(), usesRemoteBackend ? Long.toString(session.connection()) : null);

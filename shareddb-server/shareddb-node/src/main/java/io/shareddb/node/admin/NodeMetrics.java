@@ -276,7 +276,7 @@ public final class NodeMetrics implements AutoCloseable {
         }
         for (String reason : latestSample.pins().keySet()) {
             counter(
-                    "proxy.tied.sessions",
+                    "proxy.pinned.sessions",
                     "Sessions pinned to the leader, by the first reason",
                     "",
                     Tags.of("reason", reason),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param phase the current phase
  * @param millis the time spent in that phase
  * @param statement the current statement, or the last one if the session is idle, limited in length; null for none
- * @param tiedBy the reasons why the session is pinned to the leader; empty if any node could serve it
+ * @param pinnedBy the reasons why the session is pinned to the leader; empty if any node could serve it
  * @param transactionMillis the age of the open transaction; -1 if none is open
  * @param connection the id of the backend in use: the engine's connection id if {@code local}, otherwise the session id
  *     on the leader's proxy; 0 for none
@@ -31,12 +31,12 @@ public record SessionActivity(
         Phase phase,
         long millis,
         @Nullable String statement,
-        List<String> tiedBy,
+        List<String> pinnedBy,
         long transactionMillis,
         long connection,
         boolean local) {
     public SessionActivity {
-        tiedBy = List.copyOf(tiedBy);
+        pinnedBy = List.copyOf(pinnedBy);
     }
 
     /** The phase of a session. */

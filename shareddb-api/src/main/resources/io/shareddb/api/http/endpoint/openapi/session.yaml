@@ -42,7 +42,7 @@ components:
     Session:
       type: object
       additionalProperties: false
-      required: [id, user, client, program, node, engineNode, database, state, engineState, seconds, statement, rowsRead, transaction, tiedBy, blockedBy]
+      required: [id, user, client, program, node, engineNode, database, state, engineState, seconds, statement, rowsRead, transaction, pinnedBy, blockedBy]
       properties:
         id: {type: string, description: The id for KILL.}
         user: {type: string}
@@ -65,7 +65,7 @@ components:
               properties:
                 seconds: {type: number}
                 rows: {type: [integer, "null"], description: Rows changed so far.}
-        tiedBy:
+        pinnedBy:
           type: array
           items: {type: string}
           description: The reasons why the session is pinned to the leader, such as transaction or temporary_table.

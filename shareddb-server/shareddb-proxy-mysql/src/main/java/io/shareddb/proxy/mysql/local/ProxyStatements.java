@@ -319,7 +319,7 @@ public final class ProxyStatements {
         rows.add("applied_seq", history.appliedSeq());
         rows.add("session_consistency", consistency().text());
         rows.add("session_min_seq", state.position().minSeq());
-        rows.add("session_tied_by", String.join(",", state.pinReasons()));
+        rows.add("session_pinned_by", String.join(",", state.pinReasons()));
         rows.add("session_prepared_statements", state.prepared().count());
         rows.add("session_tls", ClientTls.describe(session.channel(), false));
         rows.add("session_compression", ClientCapabilities.compressionName(session.capabilities()));
@@ -331,7 +331,7 @@ public final class ProxyStatements {
                 rows.add("unauthenticated", sessions.admission().unauthenticatedCount());
             }
         }
-        metrics.pinCounts().forEach((reason, count) -> rows.add("tied_by_" + reason, count));
+        metrics.pinCounts().forEach((reason, count) -> rows.add("pinned_by_" + reason, count));
         return rows.result();
     }
 
