@@ -20,9 +20,13 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void systemdAndFluxSelectStrongReads() throws IOException {
+    void systemdSelectsStrongReads() throws IOException {
         assertThat(read("systemd/shareddb.env")).contains("\nREAD_CONSISTENCY=strong\n");
-        assertThat(read("flux/shareddb.json")).contains("\"READ_CONSISTENCY=strong\"");
+    }
+
+    @Test
+    void fluxReadsLocallyBecauseEachApplicationInstanceUsesOneNode() throws IOException {
+        assertThat(read("flux/shareddb.json")).contains("\"READ_CONSISTENCY=node\"");
     }
 
     @Test
