@@ -15,13 +15,13 @@ jobs:
       matrix:
         stage: [simulation, mariadb, mariadb-copies, postgresql, mongodb, mysql-features, mysql-nodes, mysql-faults,
                 mysql-copies, random, random-postgres, chaos, soak, drills, examples, compat, applications, conformance,
-                containers, compose]
+                upgrade, containers, compose]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The upgrade test needs the release tags.
+          fetch-depth: 0 # The upgrade test needs the release tags and .ci/previous-commit.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /tmp/bin/micromamba

@@ -20,6 +20,9 @@ public final class Tags {
     /** Tests backups, restores, imports or reseeds. The MySQL family has separate nightly stages for these tests. */
     public static final String COPIES = "copies";
 
+    /** Also runs in the nightly stage that starts from the build of {@code .ci/previous-commit}. */
+    public static final String UPGRADE = "upgrade";
+
     /** Runs on both MariaDB and MySQL in {@code .ci/run}, as the smoke tests do. It accompanies {@link #CI}. */
     public static final String BOTH_PRODUCTS = "both-products";
 

@@ -2,16 +2,23 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,12 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Upgrades a cluster from a previous build to this one, one node at a time, while clients write.
+ * Upgrades a cluster from a previous build to this one, one node at a time, while clients write. Also restores the
+ * backups of the previous build.
  *
  * <p>The system property {@code shareddb.previousLauncher} names the {@code shareddb-server.jar} of the previous build.
  * Without the property, {@code .ci/build-previous} chooses a revision and builds it.
  */
 @Tag(Tags.CI)
+@Tag(Tags.UPGRADE)
 class RollingUpgradeIT {
     private static final Logger log = LoggerFactory.getLogger(RollingUpgradeIT.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -83,6 +92,50 @@ class RollingUpgradeIT {
                 log.info("upgraded from {}: {}", previousLauncher, writers);
             }
         }
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    @Tag(Tags.COPIES)
+    void backupsOfThePreviousBuildAreRestored() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .mode(NodeMode.PROCESS)
+                .set(Setting.BACKUP_KEY, "the passphrase of both builds")
+                .build()) {
+            TestNode node = cluster.node(0).useLauncher(previousLauncher);
+            cluster.startNodes();
+            cluster.awaitReady();
+            BackupClient backups = new BackupClient(node.adminPort());
+            node.execute(
+                    "CREATE DATABASE shop",
+                    "CREATE TABLE shop.items (id INT PRIMARY KEY, name VARCHAR(20)) CHARACTER SET utf8mb4",
+                    "INSERT INTO shop.items VALUES (1, 'café'), (2, NULL)");
+            JsonNode dump = backups.run("/v1/backups", "{'format':'sql'}");
+            node.execute("INSERT INTO shop.items VALUES (3, 'tea')");
+            JsonNode snapshot = backups.run("/v1/backups", "{'format':'snapshot'}");
+            node.execute("DROP DATABASE shop");
+
+            upgrade(cluster, node);
+
+            backups.run(BackupClient.path(dump) + "/restore", "");
+            assertThat(items(node)).containsExactly("1 café", "2 null");
+            node.execute("DROP DATABASE shop");
+            backups.run(BackupClient.path(snapshot) + "/restore", "");
+            assertThat(items(node)).containsExactly("1 café", "2 null", "3 tea");
+        }
+    }
+
+    private static List<String> items(TestNode node) throws SQLException {
+        List<String> items = new ArrayList<>();
+        try (Connection connection = node.connect("shop");
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT id, name FROM items ORDER BY id")) {
+            while (rows.next()) {
+                items.add(rows.getInt(1) + " " + rows.getString(2));
+            }
+        }
+        return items;
     }
 
     private static void upgrade(TestCluster cluster, TestNode node) throws IOException {
