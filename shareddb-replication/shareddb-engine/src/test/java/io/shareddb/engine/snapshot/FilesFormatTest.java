@@ -3,6 +3,7 @@ package io.shareddb.engine.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.testing.GoldenFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 class FilesFormatTest {
@@ -47,6 +49,30 @@ class FilesFormatTest {
             }
             Files.write(sourceDirectory.resolve(file.name()), bytes);
         }
+    }
+
+    @Test
+    @ExtendWith(GoldenFiles.class)
+    void snapshotOfAnEarlierBuildIsRead() throws Exception {
+        byte[] golden = GoldenFiles.read("snapshot-files.bin");
+        List<Double> preparationProgress = new ArrayList<>();
+        Path target = Files.createDirectory(folder.resolve("to"));
+        FilesReader reader = new FilesReader(new ByteArrayInputStream(golden));
+
+        FilesHeader header = reader.readHeader(preparationProgress::add);
+        reader.readFiles(target, header, bytesDone -> {});
+
+        assertThat(preparationProgress).containsExactly(12.5);
+        assertThat(header)
+                .isEqualTo(new FilesHeader(
+                        "mariadb",
+                        "11.4.5",
+                        "0-1-2",
+                        List.of("shop"),
+                        List.of(new FilesHeader.Entry("shop/t.ibd", 500))));
+        assertThat(target.resolve("shop/t.ibd")).hasContent("page ".repeat(100));
+        // The rest depends on the version of zstd.
+        assertThat(smallSnapshot()).as("magic and version").startsWith(Arrays.copyOf(golden, 10));
     }
 
     @Test

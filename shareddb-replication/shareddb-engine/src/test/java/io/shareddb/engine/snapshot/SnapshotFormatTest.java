@@ -3,6 +3,7 @@ package io.shareddb.engine.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.testing.GoldenFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class SnapshotFormatTest {
     private static final List<SnapshotFrame> FRAMES = List.of(
@@ -23,6 +25,19 @@ class SnapshotFormatTest {
             new SnapshotFrame.Rows(1, 1, ByteBuffer.wrap(new byte[] {0, 0, 0, 2, 7, 0, 0, 0, 0})),
             new SnapshotFrame.TableEnd(1, 1),
             new SnapshotFrame.End(1));
+
+    @Test
+    @ExtendWith(GoldenFiles.class)
+    void snapshotOfAnEarlierBuildIsRead() throws Exception {
+        byte[] golden = GoldenFiles.read("snapshot-rows.bin");
+        SnapshotReader reader = new SnapshotReader(new ByteArrayInputStream(golden));
+
+        for (SnapshotFrame frame : FRAMES) {
+            assertThat(reader.read()).isEqualTo(frame);
+        }
+        // The rest depends on the version of zstd.
+        assertThat(writeSnapshot()).as("magic and version").startsWith(Arrays.copyOf(golden, 10));
+    }
 
     @Test
     void framesSurviveARoundTrip() throws Exception {

@@ -1,5 +1,6 @@
 package io.shareddb.log.transport;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,12 +19,14 @@ import io.netty.util.concurrent.Future;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.tls.PendingConnections;
+import io.shareddb.testing.GoldenFiles;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +42,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -130,6 +134,21 @@ class MultiplexerTest {
         End client = open();
         accept().send(new byte[] {1}).addListener(ChannelFutureListener.CLOSE);
         assertThat(client.awaitEnd()).containsExactly(1);
+    }
+
+    /** The recorded peer opens the service and a stream, sends "hello", and closes the stream. */
+    @Test
+    @ExtendWith(GoldenFiles.class)
+    void tunnelOfAnEarlierBuildIsServed() throws Exception {
+        try (Socket peer =
+                new Socket(port.address().getAddress(), port.address().getPort())) {
+            peer.setSoTimeout(TIMEOUT_SECONDS * 1_000);
+            peer.getOutputStream().write(GoldenFiles.readHex("tunnel.hex", "greeting"));
+            assertThat(peer.getInputStream().read()).isEqualTo(1);
+            peer.getOutputStream().write(GoldenFiles.readHex("tunnel.hex", "frames"));
+
+            assertThat(accept().awaitEnd()).asString(UTF_8).isEqualTo("hello");
+        }
     }
 
     @Test
