@@ -1,12 +1,15 @@
 package io.shareddb.api.admin.audit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.GoldenFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class AuditChainTest {
     private static List<String> export() {
@@ -22,6 +25,12 @@ class AuditChainTest {
 
     private static AuditChain.Result verify(List<String> lines) throws IOException {
         return AuditChain.verify(new StringReader(String.join("\n", lines) + "\n"));
+    }
+
+    @Test
+    @ExtendWith(GoldenFiles.class)
+    void entriesAreChainedAsBefore() throws IOException {
+        GoldenFiles.assertBytes("audit-chain.txt", (String.join("\n", export()) + "\n").getBytes(UTF_8));
     }
 
     @Test

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.metadata.MetadataStore.SecretRecords;
+import io.shareddb.testing.GoldenFiles;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
@@ -17,9 +19,20 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class SecretStoreTest {
     private final SecretRecords records = new SingleVersions();
+
+    @Test
+    @ExtendWith(GoldenFiles.class)
+    void secretOfAnEarlierBuildIsRead() throws IOException {
+        records.replaceCiphertext("mail", 1, GoldenFiles.read("secret.bin"));
+
+        assertThat(storeWithKeys("a").find("mail", 1, "root"))
+                .map(SecretStore.Value::value)
+                .contains("one");
+    }
 
     @Test
     void rotationKeepsASecretWhoseKeyIsMissing() {

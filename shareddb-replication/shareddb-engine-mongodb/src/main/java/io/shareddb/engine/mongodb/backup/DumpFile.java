@@ -94,7 +94,7 @@ final class DumpFile {
         }
     }
 
-    private static void readDocuments(InputStream in, Definition collection, Storage.Sink sink, TaskContext task)
+    static void readDocuments(InputStream in, Definition collection, Storage.Sink sink, TaskContext task)
             throws IOException {
         Tally tally = new Tally(collection, task, "Loading");
         for (RawBsonDocument next = read(in, MAX_DOCUMENT_BYTES); next != null; next = read(in, MAX_DOCUMENT_BYTES)) {
@@ -108,7 +108,7 @@ final class DumpFile {
     }
 
     /** Returns the next document, or null at an end mark. */
-    private static @Nullable RawBsonDocument read(InputStream in, int maxBytes) throws IOException {
+    static @Nullable RawBsonDocument read(InputStream in, int maxBytes) throws IOException {
         byte[] prefix = fill(in, new byte[Integer.BYTES], 0);
         int length = ByteBuffer.wrap(prefix).order(ByteOrder.LITTLE_ENDIAN).getInt();
         if (length == 0) {
