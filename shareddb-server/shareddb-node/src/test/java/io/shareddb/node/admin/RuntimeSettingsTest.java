@@ -8,12 +8,15 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.testing.GoldenFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +29,14 @@ class RuntimeSettingsTest {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "MAX_CONNECTIONS", "50"), Map.of());
         return new RuntimeSettings(config, new FileStateStore(directory));
+    }
+
+    @Test
+    @ExtendWith(GoldenFiles.class)
+    void changeOfAnEarlierBuildApplies() throws IOException {
+        directory = GoldenFiles.copy("node", directory);
+
+        assertThat(start().current().limits().maxConnections()).isEqualTo(60);
     }
 
     @Test

@@ -3,10 +3,13 @@ package io.shareddb.node.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.testing.GoldenFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 class SecretRotationTest implements SecretRotation.Cluster {
@@ -15,6 +18,19 @@ class SecretRotationTest implements SecretRotation.Cluster {
 
     @TempDir
     Path directory;
+
+    @Test
+    @ExtendWith(GoldenFiles.class)
+    void fingerprintOfAnEarlierBuildIsInEffect() throws IOException {
+        directory = GoldenFiles.copy("node", directory);
+        peers = List.of("abc", "abc");
+
+        try (SecretRotation rotation = rotation("abc")) {
+            rotation.poll();
+        }
+
+        assertThat(steps).containsExactly("reencrypt");
+    }
 
     @Test
     void eventIsPublishedOnceWhenAllNodesUseTheNewSecret() {

@@ -12,7 +12,7 @@ import java.util.List;
 /** The metadata tables of MariaDB and MySQL. Stateless. */
 public final class MySqlMetadata implements MetadataDialect {
     private static final String UTF8_BINARY = " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
-    private static final List<String> SCHEMA_DDL = List.of(
+    static final List<String> SCHEMA_DDL = List.of(
             "CREATE DATABASE IF NOT EXISTS shareddb",
             "CREATE TABLE IF NOT EXISTS shareddb.tokens (id VARCHAR(20)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
                     + " name VARCHAR(100)" + UTF8_BINARY + " NOT NULL, scope VARCHAR(20)" + UTF8_BINARY + " NOT NULL,"

@@ -15,7 +15,7 @@ public final class PostgresMetadata implements MetadataDialect {
     public static final List<String> TABLES =
             List.of("tokens", "secrets", "audit", "audit_head", "requests", "logouts");
 
-    private static final String SCHEMA_DDL = """
+    static final String SCHEMA_DDL = """
             DO $$ BEGIN
             PERFORM pg_advisory_xact_lock(0); -- IF NOT EXISTS does not see a table that is still being created.
             CREATE TABLE IF NOT EXISTS public.tokens (id text PRIMARY KEY, name text NOT NULL, scope text NOT NULL,
