@@ -152,6 +152,35 @@ class GeneratedStatementsIT {
     }
 
     @Test
+    @Tag(Tags.BOTH_PRODUCTS)
+    void acceptedStatementDoesNotAdmitASimilarOneForAnotherTable() throws Exception {
+        cluster.leader()
+                .execute(
+                        "CREATE DATABASE gen",
+                        "CREATE DATABASE harmless",
+                        "CREATE TABLE harmless.`2` (u INT)",
+                        "CREATE TABLE gen.p (id INT PRIMARY KEY)",
+                        "CREATE TABLE gen.`1` (u INT)",
+                        "CREATE TABLE gen.`2` (u INT, FOREIGN KEY (u) REFERENCES gen.p (id))",
+                        "CREATE TRIGGER gen.t AFTER DELETE ON gen.`2` FOR EACH ROW"
+                                + " BEGIN SET foreign_key_checks = 0; DELETE FROM p; END");
+        try (Connection client = cluster.leader().connect("harmless");
+                Statement statement = client.createStatement()) {
+            for (int value = 0; value < 3; value++) { // The repetitions use the proxy's caches.
+                statement.execute("DELETE FROM `2` WHERE u = " + value);
+                statement.execute("DELETE FROM gen.1 WHERE u = " + value);
+            }
+            client.setCatalog("gen");
+            for (String table : List.of("`2`", "gen.2")) {
+                assertThatThrownBy(() -> statement.execute("DELETE FROM " + table + " WHERE u = 7"))
+                        .hasMessageContaining(REFUSAL);
+            }
+        } finally {
+            cluster.leader().execute("DROP DATABASE harmless");
+        }
+    }
+
+    @Test
     @Tag(Tags.MYSQL)
     @Tag(Tags.BOTH_PRODUCTS)
     void followersDeleteATreeWithoutAPrimaryKeyInOrder() throws Exception {

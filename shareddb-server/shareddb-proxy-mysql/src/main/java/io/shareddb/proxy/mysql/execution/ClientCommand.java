@@ -43,6 +43,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     private final long receivedNanos;
     private @Nullable ByteBuf packet;
     private String text = "";
+    private String normalizedText = "";
     private String replaySql = "";
     private @Nullable StatementCounter counter;
     private @Nullable PreparedStatement prepared;
@@ -183,6 +184,16 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
 
     public ClientCommand withText(String statementText) {
         text = statementText;
+        return this;
+    }
+
+    /** Returns a text that is equal for commands that differ only in their values, or else an empty string. */
+    String normalizedText() {
+        return isExecute() ? executedText() : normalizedText;
+    }
+
+    public ClientCommand withNormalizedText(String sql) {
+        normalizedText = sql;
         return this;
     }
 

@@ -78,8 +78,9 @@ record HazardStep(
                 PREPARES_VARIABLE.matcher(request.statement().changesRows() ? "" : SqlTokens.codeOf(request.text()));
         // The query for the variable would overwrite the counts and warnings that its statement may read.
         if (!dynamic.matches() || !session.state().quotedReads().isEmpty()) {
-            return check(
-                    () -> parse(text(), escapes, database(), session.state().characterSet()));
+            return check(() -> hazards.footprints(
+                    new HazardCache.Text(request.normalizedText(), escapes, database()),
+                    () -> parse(text(), escapes, database(), session.state().characterSet())));
         }
         backend.diagnostics().clear();
         String value = "LEFT(CONVERT(" + dynamic.group(1) + " USING utf8mb4), " + MAX_VARIABLE_CHARS + ")";

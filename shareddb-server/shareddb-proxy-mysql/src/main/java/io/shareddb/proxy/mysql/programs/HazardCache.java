@@ -26,12 +26,25 @@ public final class HazardCache {
     private static final int MAX_ORDINARY_NAMES = 100;
 
     private static final int MAX_BYTES = 8 << 20;
+    private static final int MAX_PARSED_BYTES = 2 << 20;
     private static final Pattern CHANGES_DEFINITIONS = Pattern.compile("(?i)CREATE|ALTER|DROP|RENAME");
 
     /** The log commits DDL before the engine does, so a result from this period is checked once more. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
     private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(100);
+
+    /**
+     * The input that determines the footprints of a command.
+     *
+     * @param sql the statement without its values, one character per byte; empty if that form is unknown
+     */
+    public record Text(String sql, boolean backslashEscapes, String database) {
+        /** The meaning of other characters depends on the session's character set. */
+        private boolean isCacheable() {
+            return !sql.isEmpty() && sql.chars().allMatch(c -> c < 0x80);
+        }
+    }
 
     private record Entry(long version, Set<EngineBug> bugs, boolean provisional, Result result) {}
 
@@ -41,6 +54,12 @@ public final class HazardCache {
             .executor(Runnable::run)
             .maximumWeight(MAX_BYTES / Footprint.BYTES_PER_NAME)
             .weigher((Set<Footprint> statements, Entry entry) -> names(statements) + 2 * statements.size())
+            .build();
+    private final Cache<Text, Set<Footprint>> parsed = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(MAX_PARSED_BYTES)
+            .weigher((Text text, Set<Footprint> statements) ->
+                    text.sql().length() + (names(statements) + 2) * Footprint.BYTES_PER_NAME)
             .build();
     // Each session queues at most one task, and cancels it when it closes.
     private final ThreadPoolExecutor ordinaryChecks = WorkerPools.create(2, WorkerPools.UNBOUNDED, "hazard-check");
@@ -62,6 +81,18 @@ public final class HazardCache {
 
     private static int names(Set<Footprint> statements) {
         return statements.stream().mapToInt(Footprint::size).sum();
+    }
+
+    /** Returns the footprints of {@code text}. Calls {@code parser} on this thread if they are not cached. */
+    public Set<Footprint> footprints(Text text, Supplier<Set<Footprint>> parser) {
+        Set<Footprint> statements = parsed.getIfPresent(text);
+        if (statements == null) {
+            statements = parser.get();
+            if (text.isCacheable()) {
+                parsed.put(text, statements);
+            }
+        }
+        return statements;
     }
 
     /** Discards all results, because the engine's definitions may have changed. */

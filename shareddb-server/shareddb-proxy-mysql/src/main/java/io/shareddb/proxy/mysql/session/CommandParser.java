@@ -219,6 +219,7 @@ final class CommandParser {
         if (cached.isPresent()) {
             return new Plan.Forward(new ClientCommand(CommandCode.QUERY, cached.get(), ResponseType.RESULTS, packet)
                     .withText(sql)
+                    .withNormalizedText(normalizedSql.get())
                     .countedBy(recorder.counter(normalizedSql.get(), sql)));
         }
         Optional<BinlogStatement> binlog = normalizedSql.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();

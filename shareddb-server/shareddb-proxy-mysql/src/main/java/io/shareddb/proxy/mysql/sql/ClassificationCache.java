@@ -53,7 +53,8 @@ public final class ClassificationCache {
                 if (isWord(sql, start, position, "EXECUTE") || isWord(sql, start, position, "PREPARE")) {
                     return Optional.empty(); // These statements take their SQL from a string.
                 }
-                if (digits) {
+                // After the dot of a qualified name, digits are a name too.
+                if (digits && (sql.charAt(start - 1) != '.' || copied == start - 1)) {
                     normalizedSql.append(sql, copied, start).append(NUMBER);
                     copied = position;
                 } else if (length > MAX_LENGTH && !rowsSkipped && isWord(sql, start, position, "VALUES")) {

@@ -140,6 +140,7 @@ class ClassificationCacheTest {
     @CsvSource(quoteCharacter = '|', delimiter = ';', textBlock = """
             SELECT c FROM sbtest1 WHERE id=1234            ; SELECT c FROM sbtest1 WHERE id=0
             SELECT c FROM `t 12` WHERE n='O''Brien' AND b=1.5; SELECT c FROM `t 12` WHERE n='''' AND b=0.0
+            DELETE FROM shop.2024 WHERE shop.2024.1 = 2.5  ; DELETE FROM shop.2024 WHERE shop.2024.1 = 0.0
             insert into t values (1, -2, 0x12, 1e5, 'a')   ; insert into t values (0, -0, 0x12, 1e5, '')
             """)
     void normalizesLiterals(String text, String normalizedSql) {
