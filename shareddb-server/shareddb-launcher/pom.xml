@@ -215,6 +215,19 @@
     <profile>
       <!-- Builds the distribution, target/shareddb-VERSION.tar.gz. -->
       <id>release</id>
+      <dependencies>
+        <!-- The jar of shareddb-ui contains these browser libraries, so the SBOM must list them. -->
+        <dependency>
+          <groupId>org.mvnpm</groupId>
+          <artifactId>htm</artifactId>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>uplot</artifactId>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -294,9 +307,29 @@
                 </goals>
                 <configuration>
                   <projectType>application</projectType>
-                  <includeProvidedScope>true</includeProvidedScope> <!-- the engines -->
+                  <includeProvidedScope>true</includeProvidedScope> <!-- the engines and the browser libraries -->
                   <outputName>sbom.cdx</outputName>
                   <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>correct-sbom</id>
+                <phase>post-integration-test</phase> <!-- after lib/ and the SBOM, and before the archive -->
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <java sourcefile="${project.basedir}/src/assembly/CorrectSbom.java" fork="true" failonerror="true"
+                          classpathref="maven.runtime.classpath">
+                      <arg file="${project.build.directory}"/>
+                    </java>
+                  </target>
                 </configuration>
               </execution>
             </executions>
