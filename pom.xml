@@ -283,7 +283,7 @@
         <!-- The compiler warns without the annotations in the PostgreSQL driver's classes. -->
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
-        <version>4.4.0</version>
+        <version>4.5.0</version>
       </dependency>
       <dependency>
         <groupId>io.zonky.test.postgres</groupId>
