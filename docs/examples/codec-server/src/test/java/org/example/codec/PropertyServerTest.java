@@ -14,7 +14,7 @@ class PropertyServerTest {
     @Test
     void driverLogsInAndReadsAProperty() throws Exception {
         try (PropertyServer server = new PropertyServer()) {
-            String url = "jdbc:mariadb://127.0.0.1:" + server.listen(0) + "/";
+            String url = "jdbc:mariadb://127.0.0.1:" + server.listen(0) + "/?sslMode=disable";
             try (Connection connection = DriverManager.getConnection(url, "reader", "secret");
                     ResultSet row = connection.createStatement().executeQuery("SELECT property('java.version')")) {
                 assertTrue(row.next());
