@@ -201,22 +201,14 @@ public final class NodeRole extends Role {
 
     /**
      * Shuts down gracefully: holds new writes, finishes pending ones, transfers leadership, and then stops the engine.
+     *
+     * @param patience how long a leader first continues to serve while no successor is ready
+     * @return a stage that completes when the node has stopped
      */
-    @Override
-    public CompletionStage<Void> stop() {
-        return stop(Duration.ZERO);
-    }
-
-    /** Acts like {@link #stop()}, but a leader first serves for up to {@code patience} until a successor is ready. */
     public CompletionStage<Void> stop(Duration patience) {
         transfer.setStopPatience(patience);
         inputs.requestStop();
         return stateMachine.whenStopped();
-    }
-
-    @Override
-    public void close() {
-        close(Duration.ZERO);
     }
 
     @Override

@@ -291,20 +291,11 @@ public final class ReplicaSetRole extends Role {
         return seq;
     }
 
-    @Override
-    public CompletionStage<Void> stop() {
-        return stop(Duration.ZERO);
-    }
-
-    private CompletionStage<Void> stop(Duration patience) {
+    /** Shuts down gracefully, like {@link NodeRole#stop}. */
+    CompletionStage<Void> stop(Duration patience) {
         transfer.setStopPatience(patience);
         inputs.requestStop();
         return stopped.copy();
-    }
-
-    @Override
-    public void close() {
-        close(Duration.ZERO);
     }
 
     @Override

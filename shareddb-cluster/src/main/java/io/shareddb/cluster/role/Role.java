@@ -135,21 +135,14 @@ public abstract class Role implements AutoCloseable {
         return CompletableFuture.failedFuture(new OperationException("this node has no primary of a replica set"));
     }
 
-    /**
-     * Transfers leadership and shuts down gracefully.
-     *
-     * @return a stage that completes when the node has stopped
-     */
-    public abstract CompletionStage<Void> stop();
-
-    /** Calls {@link #stop}, waits for it to complete, and terminates the threads. */
+    /** Transfers leadership, waits for a graceful shutdown, and terminates the threads. */
     @Override
-    public abstract void close();
+    public final void close() {
+        close(Duration.ZERO);
+    }
 
     /** Acts like {@link #close()}, but a leader first serves for up to {@code patience} until a successor is ready. */
-    public void close(Duration patience) {
-        close();
-    }
+    public abstract void close(Duration patience);
 
     /** Returns the description of an engine that follows the log, or empty before its first start. */
     public Optional<EngineInfo> engineInfo() {

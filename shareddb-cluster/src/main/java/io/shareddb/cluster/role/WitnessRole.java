@@ -118,14 +118,14 @@ public final class WitnessRole extends Role {
                 dependencies.localId() + " is a witness: it transfers leadership automatically if it is elected"));
     }
 
-    @Override
-    public CompletionStage<Void> stop() {
+    /** Transfers leadership, and returns a stage that completes when the node has stopped. */
+    CompletionStage<Void> stop() {
         inputs.requestStop();
         return stopped.copy();
     }
 
     @Override
-    public void close() {
+    public void close(Duration patience) {
         Duration timeout = settings.transferTimeout()
                 .multipliedBy(MAX_TRANSFERS_BEFORE_STOP)
                 .plus(settings.transferTimeout());

@@ -154,7 +154,7 @@ class DurabilityPolicyTest {
     @Test
     void rebootAfterGracefulStopNeedsNoReseed() {
         leadUnsynced();
-        node.role.stop();
+        node.role.stop(Duration.ZERO);
         node.executor.advance(RoleFixture.LONG_TIMEOUT);
         assertThat(node.engine.calls).containsSubsequence("stop", "sync");
         losePower();

@@ -544,7 +544,7 @@ class NodeRoleTest {
         node.engine.calls.clear();
         boolean[] capturingAtTransfer = new boolean[1];
         node.log.onTransfer = to -> capturingAtTransfer[0] = node.engine.capturing;
-        var stopped = node.role.stop().toCompletableFuture();
+        var stopped = node.role.stop(Duration.ZERO).toCompletableFuture();
         assertThat(node.executor.advanceUntil(stopped::isDone, Duration.ofSeconds(5)))
                 .isTrue();
         assertThat(node.engine.calls).containsExactly("closeForWrites", "closeCapture", "stop");
@@ -560,7 +560,7 @@ class NodeRoleTest {
         node.elect(5);
         node.awaitLeading();
         node.engine.stuckCommit = true;
-        var stopped = node.role.stop().toCompletableFuture();
+        var stopped = node.role.stop(Duration.ZERO).toCompletableFuture();
         assertThat(node.executor.advanceUntil(stopped::isDone, Duration.ofSeconds(5)))
                 .isTrue();
         assertThat(node.engine.calls).contains("kill").doesNotContain("stop");
@@ -651,13 +651,13 @@ class NodeRoleTest {
             int faultStep = step;
             fixture.engine.beforeCall = number -> {
                 if (number == faultStep) {
-                    fixture.role.stop();
+                    fixture.role.stop(Duration.ZERO);
                 }
             };
             fixture.start();
             fixture.elect(5);
             fixture.executor.advance(Duration.ofSeconds(5));
-            fixture.role.stop();
+            fixture.role.stop(Duration.ZERO);
             fixture.executor.advance(RoleFixture.LONG_TIMEOUT);
             assertThat(fixture.role.view().state()).isEqualTo(NodeState.STOPPED);
             assertThat(fixture.engine.alive).isFalse();
@@ -720,7 +720,7 @@ class NodeRoleTest {
         node.engine.calls.clear();
         node.engine.stuckCommit = stuck;
         node.depose(6);
-        var stopped = node.role.stop();
+        var stopped = node.role.stop(Duration.ZERO);
         node.executor.advance(Duration.ofSeconds(1));
         assertThat(stopped).isCompleted();
         assertThat(node.engine.calls.stream().distinct())

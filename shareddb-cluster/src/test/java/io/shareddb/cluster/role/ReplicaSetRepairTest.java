@@ -286,7 +286,7 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
         begin(Cause.REQUEST);
         executor.advance(MOMENT);
         markers.get(0).complete(1L);
-        var unused = role.stop();
+        var unused = role.stop(Duration.ZERO);
         assertRefused(role.reseed("a test"), "starts or stops");
     }
 

@@ -197,7 +197,7 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
     void stoppingLeaderOffersLeadershipAndStopsItsEngine(boolean accepted) {
         lead();
         log.transfersSucceed = accepted;
-        CompletionStage<Void> stopped = role.stop();
+        CompletionStage<Void> stopped = role.stop(Duration.ZERO);
         settle();
         assertThat(stopped).isCompleted();
         assertThat(log.transfers).startsWith(B);

@@ -109,7 +109,7 @@ class ReseedingTest {
     void requestIsRefusedOnAStoppingNode() {
         node.addDonor(2);
         node.start();
-        var unused = node.role.stop();
+        var unused = node.role.stop(Duration.ZERO);
         assertRefused("is stopping");
     }
 
