@@ -177,7 +177,8 @@ public record NodeStatus(
         return copy(
                 reason.isEmpty() || addition.isEmpty() ? reason + addition : reason + "; " + addition,
                 disk,
-                conditions);
+                conditions,
+                leaderPriority);
     }
 
     /**
@@ -186,7 +187,7 @@ public record NodeStatus(
     public NodeStatus withCondition(Condition condition, String detail) {
         Set<Condition> all = EnumSet.of(condition);
         all.addAll(conditions);
-        return copy(reason, disk, all).withAddedReason(condition.text() + detail);
+        return copy(reason, disk, all, leaderPriority).withAddedReason(condition.text() + detail);
     }
 
     /** Returns a copy that needs an administrator, or this status if {@code warning} is empty. */
@@ -201,7 +202,7 @@ public record NodeStatus(
 
     /** Returns a copy of this status with the given disk status. */
     public NodeStatus withDisk(DiskStatus diskStatus) {
-        return copy(reason, diskStatus, conditions);
+        return copy(reason, diskStatus, conditions, leaderPriority);
     }
 
     /** Returns a copy for comparisons that ignore the free disk space, which other programs change all the time. */
@@ -211,10 +212,6 @@ public record NodeStatus(
 
     public NodeStatus withLeaderPriority(int priority) {
         return copy(reason, disk, conditions, priority);
-    }
-
-    private NodeStatus copy(String newReason, @Nullable DiskStatus newDisk, Set<Condition> newConditions) {
-        return copy(newReason, newDisk, newConditions, leaderPriority);
     }
 
     private NodeStatus copy(
