@@ -26,10 +26,6 @@ import java.util.zip.CRC32;
 /**
  * Writes binlog events for a follower's engine. Their positions refer to a virtual file that exists only for this
  * connection, and their checksums are recomputed. Not thread-safe.
- *
- * <pre>
- * payload: 00 | event
- * </pre>
  */
 final class EventStream {
     private static final int CHECKSUM_BYTES = 4;
@@ -77,8 +73,8 @@ final class EventStream {
         position = START_POSITION;
         new RotateEvent(START_POSITION, fileName())
                 .writeArtificial(scratch.clear(), dialect.serverId(), Checksum.CRC32);
-        writeEvent(scratch);
-        writeEvent(detachedFormat(formatDescription, dialect));
+        out.writeEvent(scratch);
+        out.writeEvent(detachedFormat(formatDescription, dialect));
     }
 
     private String fileName() {
@@ -103,24 +99,14 @@ final class EventStream {
     void writeStartPosition(EnginePosition from) throws IOException {
         dialect.writeStartEvent(from, scratch.clear());
         if (scratch.isReadable()) {
-            writeEvent(scratch);
+            out.writeEvent(scratch);
         }
     }
 
     void writeHeartbeat() throws IOException {
         ByteBuf event = Unpooled.buffer(); // The scratch buffer is in use while a transaction waits for its keys.
         new HeartbeatEvent(position, fileName()).write(event, dialect.serverId(), Checksum.CRC32);
-        writeEvent(event);
-    }
-
-    private void writeEvent(ByteBuf event) throws IOException {
-        beginEvent(event.readableBytes());
-        out.write(event);
-    }
-
-    private void beginEvent(long eventBytes) throws IOException {
-        out.beginPayload(1 + eventBytes);
-        out.write(ByteBuffer.allocate(1));
+        out.writeEvent(event);
     }
 
     /** Writes all events of a transaction. */
@@ -214,7 +200,7 @@ final class EventStream {
         ByteBuf head = cursor.head();
         head.writerIndex((int) Math.min(head.writerIndex(), cursor.length() - CHECKSUM_BYTES));
         position += cursor.length();
-        beginEvent(cursor.length());
+        out.beginEvent(cursor.length());
         EventHeader.setNextPosition(head, position);
         if (dialect.rewritesServerId()) {
             EventHeader.setServerId(head, dialect.serverId());

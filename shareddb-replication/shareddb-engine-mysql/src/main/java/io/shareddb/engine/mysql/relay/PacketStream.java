@@ -33,6 +33,18 @@ final class PacketStream implements AutoCloseable {
         nextPacket();
     }
 
+    /** Starts the payload of a binlog event, which is a zero byte and then the event. */
+    void beginEvent(long eventBytes) throws IOException {
+        beginPayload(1 + eventBytes);
+        write(ByteBuffer.allocate(1));
+    }
+
+    /** Writes a complete binlog event as one payload. The caller keeps ownership of the buffer. */
+    void writeEvent(ByteBuf event) throws IOException {
+        beginEvent(event.readableBytes());
+        write(event);
+    }
+
     private void nextPacket() throws IOException {
         if (chunk.readableBytes() >= CHUNK_BYTES) {
             flush();

@@ -74,7 +74,7 @@ final class ReaderEventWriter {
         if (start.executed().filter(executed -> !executed.text().isEmpty()).isPresent()) {
             dialect.writeStartEvent(start.executed().get(), scratch.clear());
             if (scratch.isReadable()) {
-                send(scratch);
+                out.writeEvent(scratch);
             }
         }
     }
@@ -87,7 +87,7 @@ final class ReaderEventWriter {
     void writeHeartbeat() throws IOException {
         new HeartbeatEvent(Math.max(position, resumePosition), file)
                 .write(scratch.clear(), dialect.serverId(), Checksum.CRC32);
-        send(scratch);
+        out.writeEvent(scratch);
     }
 
     /** Writes or skips a transaction. Must be called for every transaction, starting with the first one of the file. */
@@ -160,8 +160,8 @@ final class ReaderEventWriter {
     private void writeFileHeader(long formatEpoch, Checksum rotateChecksum) throws IOException {
         epoch = formatEpoch;
         new RotateEvent(resumePosition, file).writeArtificial(scratch.clear(), dialect.serverId(), rotateChecksum);
-        send(scratch);
-        send(EventStream.detachedFormat(history.formatOf(epoch), dialect));
+        out.writeEvent(scratch);
+        out.writeEvent(EventStream.detachedFormat(history.formatOf(epoch), dialect));
     }
 
     /** Writes the current and all remaining events, and returns whether the filter admitted all of them. */
@@ -194,7 +194,7 @@ final class ReaderEventWriter {
             EventHeader.setTimestamp(scratch, EventHeader.timestamp(event.head()));
             EventHeader.setNextPosition(scratch, position + (i == statements.size() - 1 ? event.end() : event.start()));
             Checksum.CRC32.recompute(scratch);
-            send(scratch);
+            out.writeEvent(scratch);
         }
     }
 
@@ -203,7 +203,7 @@ final class ReaderEventWriter {
         ByteBuf head = event.head();
         EventHeader.setServerId(head, serverId(event));
         EventHeader.setNextPosition(head, position + event.end());
-        beginEvent(event.length());
+        out.beginEvent(event.length());
         checksum.reset();
         bytes -= write(head.nioBuffer(0, (int) Math.min(bytes, head.readableBytes())));
         while (bytes > 0) {
@@ -217,15 +217,5 @@ final class ReaderEventWriter {
         checksum.update(chunk.duplicate());
         out.write(chunk);
         return bytes;
-    }
-
-    private void send(ByteBuf event) throws IOException {
-        beginEvent(event.readableBytes());
-        out.write(event);
-    }
-
-    private void beginEvent(long eventBytes) throws IOException {
-        out.beginPayload(1 + eventBytes);
-        out.write(ByteBuffer.allocate(1));
     }
 }
