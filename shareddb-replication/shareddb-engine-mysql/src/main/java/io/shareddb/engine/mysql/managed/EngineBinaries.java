@@ -283,9 +283,7 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
         /** Unpacks the engine into {@code cache} unless it is already unpacked, and returns its base directory. */
         Path unpack(Path cache) {
             Path home = cache.toAbsolutePath().resolve("mariadb-" + version + "-" + REVISION);
-            EngineFiles.run("cannot unpack the engine to " + home, () -> {
-                Folders.buildOnce(home, this::unpackTo);
-            });
+            EngineFiles.run("cannot unpack the engine to " + home, () -> Folders.buildOnce(home, this::unpackTo));
             return home;
         }
 

@@ -143,9 +143,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         distrustReason = EngineFiles.call("cannot examine " + data.path(), powerLoss::beforeStart);
         EngineFiles.run("cannot delete the relay log in " + data.path(), data::deleteReplicaFiles);
         if (!initialized) {
-            EngineFiles.run("cannot truncate the binlog in " + data.path(), () -> {
-                program.truncateUncommitted(data.path(), committedPosition);
-            });
+            EngineFiles.run(
+                    "cannot truncate the binlog in " + data.path(),
+                    () -> program.truncateUncommitted(data.path(), committedPosition));
         }
         boolean upgrades = EngineFiles.call("cannot write to " + data.path(), data::beginUpgrade);
         launch(needsAccounts);
@@ -159,9 +159,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             }
             EngineFiles.run("cannot write to " + data.path(), data::markStarted);
             if (needsAccounts) {
-                EngineFiles.run("cannot write to " + data.path(), () -> {
-                    data.markAccountsCreated();
-                });
+                EngineFiles.run("cannot write to " + data.path(), data::markAccountsCreated);
             }
             EngineFiles.run("cannot write to " + config.directory(), lastGoodOptions()::record);
             startOperatorGuard();
@@ -497,9 +495,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         if (isAlive()) {
             throw new EngineException("cannot delete " + data.path() + ": its engine is running, pid " + pid());
         }
-        EngineFiles.run("cannot delete " + data.path(), () -> {
-            data.wipe();
-        });
+        EngineFiles.run("cannot delete " + data.path(), data::wipe);
     }
 
     @Override
@@ -517,9 +513,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         if (isAlive()) {
             throw new EngineException("cannot replace " + data.path() + ": its engine is running, pid " + pid());
         }
-        EngineFiles.run("cannot replace " + data.path(), () -> {
-            data.replaceWith(replacement);
-        });
+        EngineFiles.run("cannot replace " + data.path(), () -> data.replaceWith(replacement));
     }
 
     @Override
@@ -572,9 +566,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             deletePidFile();
             FileChannel held = lock;
             lock = null;
-            EngineFiles.run("cannot release " + config.directory(), () -> {
-                held.close();
-            });
+            EngineFiles.run("cannot release " + config.directory(), held::close);
         }
     }
 }
