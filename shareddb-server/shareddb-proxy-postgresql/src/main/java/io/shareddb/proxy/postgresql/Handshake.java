@@ -169,10 +169,8 @@ final class Handshake {
             await(role, ReadIndexClient.TIMEOUT, found -> {
                 found.orElseThrow(() -> new FatalException(ProxyErrors.NOT_LEADER))
                         .toParameters()
-                        .forEach((name, value) -> MessageWriter.begin(client.output(), BackendMessages.PARAMETER_STATUS)
-                                .string(name, ISO_8859_1)
-                                .string(value, ISO_8859_1)
-                                .end());
+                        .forEach((name, value) ->
+                                BackendMessages.parameterStatus(client.output(), name, value, ISO_8859_1));
                 TransactionStatus.IDLE.write(client.output());
                 client.close();
             });

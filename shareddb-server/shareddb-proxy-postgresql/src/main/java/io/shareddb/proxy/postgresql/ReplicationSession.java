@@ -7,7 +7,6 @@ import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
-import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
@@ -175,11 +174,9 @@ final class ReplicationSession {
         backend = connected.link();
         confirmedBytes = connected.link().consumedBytes();
         connected.link().onEvent(pump::run);
-        connected.parameters().forEach((name, value) -> MessageWriter.begin(
-                        client.output(), BackendMessages.PARAMETER_STATUS)
-                .string(name, ISO_8859_1)
-                .string(value, ISO_8859_1)
-                .end());
+        connected
+                .parameters()
+                .forEach((name, value) -> BackendMessages.parameterStatus(client.output(), name, value, ISO_8859_1));
         // No session has this key, so a cancel request has no effect.
         TransactionStatus.IDLE.write(
                 new StartupPacket.CancelRequest(connected.key().processId(), 0).writeKey(client.output()));

@@ -14,6 +14,7 @@ import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -50,7 +51,7 @@ final class RelaySession implements Runnable {
             socket.send(out -> {
                 BackendMessages.authenticationOk(out);
                 BackendMessages.parameterStatus(
-                        out, "server_version", standby.version().toString());
+                        out, "server_version", standby.version().toString(), StandardCharsets.UTF_8);
                 TransactionStatus.IDLE.write(out);
             });
             while (true) {

@@ -3,6 +3,7 @@ package io.shareddb.engine.postgresql.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +44,10 @@ public final class BackendMessages {
         return MessageWriter.begin(out, AUTHENTICATION).int32(0).end();
     }
 
-    public static ByteBuf parameterStatus(ByteBuf out, String name, String value) {
+    public static ByteBuf parameterStatus(ByteBuf out, String name, String value, Charset charset) {
         return MessageWriter.begin(out, PARAMETER_STATUS)
-                .string(name)
-                .string(value)
+                .string(name, charset)
+                .string(value, charset)
                 .end();
     }
 

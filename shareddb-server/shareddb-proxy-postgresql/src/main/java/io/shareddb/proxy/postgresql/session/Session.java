@@ -8,7 +8,6 @@ import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.Fields;
-import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.config.ProxyConfig;
@@ -298,9 +297,6 @@ final class Session {
     /** Sends a {@code ParameterStatus}, whose texts have one character per byte. */
     void sendParameter(String name, String value) {
         state.onParameter(name, value);
-        MessageWriter.begin(client.output(), BackendMessages.PARAMETER_STATUS)
-                .string(name, ISO_8859_1)
-                .string(value, ISO_8859_1)
-                .end();
+        BackendMessages.parameterStatus(client.output(), name, value, ISO_8859_1);
     }
 }
