@@ -244,51 +244,43 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
+    /** Applies the engines' rules for {@code KILL}. Roles never empower the killer, and always protect the owner. */
     @Override
     public CompletionStage<Boolean> mayKill(Account killer, Account owner) {
-        return checkAsync(() -> hasKillPrivilege(killer, owner));
+        return checkAsync((connection, dialect) -> {
+            Set<String> killerPrivileges = privileges(connection, killer);
+            boolean mayKillOthers = killerPrivileges.stream().anyMatch(KILL_PRIVILEGES::contains);
+            return mayKillOthers
+                    && (killerPrivileges.contains(SYSTEM_USER) || !isSystemUser(connection, dialect, owner));
+        });
     }
 
     @Override
     public CompletionStage<Boolean> maySeeAllSessions(Account account) {
-        return checkAsync(() -> hasProcessPrivilege(account));
+        return checkAsync(
+                (connection, dialect) -> privileges(connection, account).contains("PROCESS"));
     }
 
-    private CompletionStage<Boolean> checkAsync(Supplier<Boolean> check) {
+    private interface PrivilegeCheck {
+        boolean test(Connection connection, AccountDialect dialect) throws SQLException;
+    }
+
+    private CompletionStage<Boolean> checkAsync(PrivilegeCheck check) {
         try {
-            return CompletableFuture.supplyAsync(check, executor);
+            return CompletableFuture.supplyAsync(() -> passes(check), executor);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(false);
         }
     }
 
-    private boolean hasProcessPrivilege(Account account) {
+    private boolean passes(PrivilegeCheck check) {
         Optional<Source> source = engine.get();
         if (source.isEmpty()) {
             return false;
         }
         try (Connection connection = source.get().administration().getConnection()) {
             source.get().prepare(connection);
-            return privileges(connection, account).contains("PROCESS");
-        } catch (SQLException e) {
-            log.warn("privileges cannot be read: {}", FailureText.of(e));
-            return false;
-        }
-    }
-
-    /** Applies the engines' rules for {@code KILL}. Roles never empower the killer, and always protect the owner. */
-    private boolean hasKillPrivilege(Account killer, Account owner) {
-        Optional<Source> source = engine.get();
-        if (source.isEmpty()) {
-            return false;
-        }
-        try (Connection connection = source.get().administration().getConnection()) {
-            source.get().prepare(connection);
-            Set<String> killerPrivileges = privileges(connection, killer);
-            boolean mayKillOthers = killerPrivileges.stream().anyMatch(KILL_PRIVILEGES::contains);
-            return mayKillOthers
-                    && (killerPrivileges.contains(SYSTEM_USER)
-                            || !isSystemUser(connection, source.get().dialect(), owner));
+            return check.test(connection, source.get().dialect());
         } catch (SQLException e) {
             log.warn("privileges cannot be read: {}", FailureText.of(e));
             return false;
