@@ -98,20 +98,16 @@ public final class InternalQuery implements ResponseStream.Listener {
      * @param sql the statement; each character up to 255 is sent as one byte
      */
     public static CompletionStage<Result> run(Backend backend, String sql) {
-        ByteBuf packet =
-                queryPacket(backend.channel().alloc(), sql, backend.handshake().capabilities());
-        return run(backend, packet, ResponseStream.ResponseType.RESULTS);
+        return new InternalQuery(backend).send(sql);
     }
 
     /**
      * Runs {@code sql} on an idle backend and returns all rows. The result fails with {@link SqlException} on an error.
      */
     public static CompletionStage<TextResult> resultSet(Backend backend, String sql) {
-        ByteBuf packet =
-                queryPacket(backend.channel().alloc(), sql, backend.handshake().capabilities());
         InternalQuery query = new InternalQuery(backend);
         query.resultSet = new TextResult(List.of(), List.of());
-        return run(backend, packet, ResponseStream.ResponseType.RESULTS, query).thenApply(result -> {
+        return query.send(sql).thenApply(result -> {
             result.error().ifPresent(error -> {
                 throw new CompletionException(new SqlException(error));
             });
@@ -121,11 +117,9 @@ public final class InternalQuery implements ResponseStream.Listener {
 
     /** Runs {@code sql} on an idle backend. If it returns rows, {@code summary} turns them into the result's value. */
     public static CompletionStage<Result> run(Backend backend, String sql, Function<TextResult, String> summary) {
-        ByteBuf packet =
-                queryPacket(backend.channel().alloc(), sql, backend.handshake().capabilities());
         InternalQuery query = new InternalQuery(backend);
         query.resultSet = new TextResult(List.of(), List.of());
-        return run(backend, packet, ResponseStream.ResponseType.RESULTS, query)
+        return query.send(sql)
                 .thenApply(result -> new Result(
                         result.error(),
                         Optional.ofNullable(query.resultSet)
@@ -140,9 +134,7 @@ public final class InternalQuery implements ResponseStream.Listener {
     public static CompletionStage<Result> askProxy(Backend leader, String sql) {
         InternalQuery query = new InternalQuery(leader);
         query.reachesEngine = false;
-        ByteBuf packet =
-                queryPacket(leader.channel().alloc(), sql, leader.handshake().capabilities());
-        return run(leader, packet, ResponseStream.ResponseType.RESULTS, query);
+        return query.send(sql);
     }
 
     /** Selects {@code database} as the default database of {@code backend}, which must be idle. */
@@ -154,28 +146,28 @@ public final class InternalQuery implements ResponseStream.Listener {
     /** Sends {@code COM_RESET_CONNECTION} to {@code backend}, which must be idle. */
     static CompletionStage<Result> reset(Backend backend) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.RESET_CONNECTION, EMPTY, EMPTY);
-        return run(backend, packet, ResponseStream.ResponseType.RESULTS);
+        return new InternalQuery(backend).send(packet, ResponseStream.ResponseType.RESULTS);
     }
 
     /** Sends {@code COM_PING} to {@code backend}, which must be idle. The session keeps its warnings. */
     public static CompletionStage<Result> ping(Backend backend) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.PING, EMPTY, EMPTY);
-        return run(backend, packet, ResponseStream.ResponseType.RESULTS);
+        return new InternalQuery(backend).send(packet, ResponseStream.ResponseType.RESULTS);
     }
 
     /** Prepares {@code sql} on {@code backend}, which must be idle. */
     public static CompletionStage<Result> prepare(Backend backend, byte[] sql) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.STMT_PREPARE, EMPTY, sql);
-        return run(backend, packet, ResponseStream.ResponseType.PREPARED);
+        return new InternalQuery(backend).send(packet, ResponseStream.ResponseType.PREPARED);
     }
 
-    private static CompletionStage<Result> run(
-            Backend backend, ByteBuf packet, ResponseStream.ResponseType responseType) {
-        return run(backend, packet, responseType, new InternalQuery(backend));
+    private CompletionStage<Result> send(String sql) {
+        ByteBuf packet =
+                queryPacket(backend.channel().alloc(), sql, backend.handshake().capabilities());
+        return send(packet, ResponseStream.ResponseType.RESULTS);
     }
 
-    private static CompletionStage<Result> run(
-            Backend backend, ByteBuf packet, ResponseStream.ResponseType responseType, InternalQuery query) {
+    private CompletionStage<Result> send(ByteBuf packet, ResponseStream.ResponseType responseType) {
         ByteBufAllocator allocator = backend.channel().alloc();
         ResponseStream stream = new ResponseStream(
                 responseType,
@@ -183,10 +175,10 @@ public final class InternalQuery implements ResponseStream.Listener {
                 backend.handshake().capabilities(),
                 ServerStatus.AUTOCOMMIT,
                 allocator,
-                query);
-        query.command = packet.getUnsignedByte(HEADER_BYTES);
+                this);
+        command = packet.getUnsignedByte(HEADER_BYTES);
         backend.send(packet, stream);
-        return query.resultFuture;
+        return resultFuture;
     }
 
     /**
