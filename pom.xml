@@ -94,7 +94,7 @@
     <axe.version>4.11.3</axe.version> <!-- what people with a screen reader or weak eyes could not use on a page -->
     <json-schema.version>2.0.8</json-schema.version> <!-- checks responses against the OpenAPI document -->
     <openapi-generator.version>7.27.0</openapi-generator.version> <!-- validates that document, generates a client -->
-    <jazzer.version>0.30.0</jazzer.version> <!-- coverage-guided fuzzing, in bench/fuzz.sh only -->
+    <jazzer.version>0.30.0</jazzer.version> <!-- coverage-guided fuzzing, in .ci/checks/fuzz.sh only -->
     <archunit.version>1.5.1</archunit.version> <!-- holds the direction of dependencies between packages -->
 
     <!-- Build. -->

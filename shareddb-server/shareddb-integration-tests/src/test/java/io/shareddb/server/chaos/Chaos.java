@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command behind {@code bench/chaos.sh}, which starts a chaos run of any length. */
+/** The command behind {@code .ci/checks/chaos.sh}, which starts a chaos run of any length. */
 @Command(
-        name = "bench/chaos.sh",
+        name = ".ci/checks/chaos.sh",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {

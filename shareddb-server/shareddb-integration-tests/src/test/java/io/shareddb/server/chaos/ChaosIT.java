@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A chaos run with every kind of fault. {@code bench/chaos.sh} offers more options. */
+/** A chaos run with every kind of fault. {@code .ci/checks/chaos.sh} offers more options. */
 @Tag(Tags.SOAK)
 @ExpectedLog(".") // The faults can cause any kind of error.
 @Tag(Tags.RANDOM)

@@ -1,4 +1,4 @@
-/** Targets for coverage-guided fuzzing with Jazzer, which {@code bench/fuzz.sh} runs. */
+/** Targets for coverage-guided fuzzing with Jazzer, which {@code .ci/checks/fuzz.sh} runs. */
 @NullMarked
 package io.shareddb.server.fuzz;
 

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Injects faults into a cluster of real processes, and verifies the results reported to clients.
-# Usage: bench/chaos.sh [--engine FAMILY] [--engine-binary PATH] [--seed N] [--duration 30m] [--faults a,b,…]
+# Usage: .ci/checks/chaos.sh [--engine FAMILY] [--engine-binary PATH] [--seed N] [--duration 30m] [--faults a,b,…]
 # --help lists all options.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 mvn -B -q -DskipTests -pl :shareddb-integration-tests -am package dependency:build-classpath \
     -Dmdep.outputFile=target/test.classpath -Dmdep.includeScope=test
 family=$(echo " $*" | sed -n 's/.* --engine[ =]\([a-z]*\).*/\1/p')

@@ -4,7 +4,7 @@
 Both runs use a superuser, because most tests need one. The script fails if an output differs, unless DIFFERENCES
 explains it. It needs psycopg2, and the source code of the same major version. Example:
 
-    bench/pg_regress.py /usr/lib/postgresql/15/bin postgresql-15.18/src/test/regress
+    .ci/checks/pg_regress.py /usr/lib/postgresql/15/bin postgresql-15.18/src/test/regress
 """
 import argparse
 import difflib
@@ -13,6 +13,8 @@ import pathlib
 import shutil
 import subprocess
 import sys
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "bench"))  # contains the harness
 
 from harness import CHECKOUT, HOST, PASSWORD, USER, Testbed, run, say, unprivileged_directory
 from postgresql_systems import SharedDb, sql, try_sql

@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The class path of Consume.java, for bench/logical.py. This project is not a module of the build. -->
+<!-- The class path of Consume.java, for .ci/checks/logical.py. This project is not a module of the build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>io.shareddb.bench</groupId>
+  <groupId>io.shareddb.checks</groupId>
   <artifactId>debezium</artifactId>
   <version>1</version>
   <properties>

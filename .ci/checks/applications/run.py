@@ -11,7 +11,8 @@ import pathlib
 import sys
 import time
 
-sys.path[0] = str(pathlib.Path(__file__).resolve().parent.parent)  # contains the harness and this package
+CHECKS = pathlib.Path(__file__).resolve().parents[1]
+sys.path[:1] = [str(CHECKS), str(CHECKS.parents[1] / "bench")]  # contain this package and the harness
 
 from applications import checks
 from applications.application import expect

@@ -1,11 +1,11 @@
 #!/bin/sh
 # Fuzzes one parser with Jazzer.
-# Usage: bench/fuzz.sh codec|lexer|binlog|dump|postgresql_codec|postgresql_lexer|mongodb_codec [SECONDS]
+# Usage: .ci/checks/fuzz.sh codec|lexer|binlog|dump|postgresql_codec|postgresql_lexer|mongodb_codec [SECONDS]
 # Jazzer writes a failing input to target/fuzz in the integration test module. After the fix, add that input to the
 # target's .hex file in src/test/resources/io/shareddb/server/fuzz, which the unit tests replay.
 set -eu
 target=${1:?expected: codec, lexer, binlog, dump, postgresql_codec, postgresql_lexer or mongodb_codec}
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 mvn -B -q -Pfuzz -DskipTests -pl :shareddb-integration-tests -am package dependency:build-classpath \
     -Dmdep.outputFile=target/fuzz.classpath -Dmdep.includeScope=test
 cd shareddb-server/shareddb-integration-tests

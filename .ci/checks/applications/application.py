@@ -35,8 +35,8 @@ class Application(abc.ABC):
     COLLATION = "utf8mb4_unicode_ci"
     LOGGED_ERROR: str  # a regular expression that finds the errors in the server's output
 
-    def __init__(self, testbed, database_port):
-        self.name = type(self).__name__.lower()  # also names the database and the account
+    def __init__(self, testbed, database_port, name=None):
+        self.name = name or type(self).__name__.lower()  # also names the database and the account
         self.port, self.database_port = testbed.next_port(), database_port
         self.url = f"http://{HOST}:{self.port}"
         self.directory, self._options = unprivileged_directory(testbed, self.name)

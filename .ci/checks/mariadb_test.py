@@ -5,13 +5,14 @@ The script downloads Debian's tests and server, and chooses all tests that need 
 passes only on the plain server, unless mariadb_test.txt explains the difference. A follower that halts or reseeds is a
 difference too. The script needs Debian, the MariaDB client and PyMySQL. Example:
 
-    bench/mariadb_test.py alias join_outer
+    .ci/checks/mariadb_test.py alias join_outer
 """
 import argparse
 import collections
 import contextlib
 import functools
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -21,7 +22,10 @@ import time
 
 import pymysql
 
-from harness import BENCH, CHECKOUT, HOST, PASSWORD, USER, Cluster, Engine, Testbed, kill_trees, run, say, sql
+CHECKS = pathlib.Path(__file__).resolve().parent
+sys.path.append(str(CHECKS.parents[1] / "bench"))  # contains the harness
+
+from harness import CHECKOUT, HOST, PASSWORD, USER, Cluster, Engine, Testbed, kill_trees, run, say, sql
 
 RESULTS = CHECKOUT / "target" / "mariadb-test"
 PROGRAMS = CHECKOUT / "target" / "mariadb-test-packages"
@@ -267,7 +271,7 @@ def run_tests(kind, tests):
 
 def known_differences():
     """Returns the last listed cause of each test."""
-    groups = re.findall(r"(?m)^((?:[^#\s].*\n)+)((?: +.*\n)+)", (BENCH / "mariadb_test.txt").read_text())
+    groups = re.findall(r"(?m)^((?:[^#\s].*\n)+)((?: +.*\n)+)", (CHECKS / "mariadb_test.txt").read_text())
     return {test: " ".join(cause.split()) for cause, tests in groups for test in tests.split()}
 
 

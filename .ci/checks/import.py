@@ -6,8 +6,12 @@ then compares both sides.
 """
 import argparse
 import os
+import pathlib
 import subprocess
+import sys
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "bench"))  # contains the harness
 
 from harness import CHECKOUT, HOST, PASSWORD, USER, Cluster, Engine, Testbed, run, say, sql
 

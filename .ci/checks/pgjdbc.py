@@ -2,7 +2,7 @@
 """Runs pgjdbc's own test suite on a plain PostgreSQL server and through a follower's node, and compares the results.
 
 Both runs use a role with the privileges of DB_USER. The script fails if a test passes only on the plain server, unless
-DIFFERENCES explains it. It needs Maven and psycopg2. Example: bench/pgjdbc.py /usr/lib/postgresql/15/bin
+DIFFERENCES explains it. It needs Maven and psycopg2. Example: .ci/checks/pgjdbc.py /usr/lib/postgresql/15/bin
 """
 import argparse
 import collections
@@ -12,6 +12,8 @@ import shutil
 import subprocess
 import sys
 import xml.etree.ElementTree
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "bench"))  # contains the harness
 
 from harness import CHECKOUT, HOST, PASSWORD, USER, Testbed, run, say, unprivileged_directory
 from postgresql_systems import SharedDb, sql, try_sql

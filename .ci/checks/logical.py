@@ -15,7 +15,10 @@ import time
 
 import psycopg2
 
-from harness import BENCH, HOST, PASSWORD, USER, Cluster, Testbed, run, say
+CHECKS = pathlib.Path(__file__).resolve().parent
+sys.path.append(str(CHECKS.parents[1] / "bench"))  # contains the harness
+
+from harness import HOST, PASSWORD, USER, Cluster, Testbed, run, say
 
 
 def main():
@@ -24,9 +27,9 @@ def main():
     parser.add_argument("--crashes", type=int, default=20)
     options = parser.parse_args()
     with Testbed() as testbed:
-        testbed.directory.chmod(0o711)  # PostgreSQL runs as another user if the benchmark runs as root.
+        testbed.directory.chmod(0o711)  # PostgreSQL runs as another user if the check runs as root.
         classpath = testbed.directory / "classpath"
-        run("mvn", "-q", "-f", BENCH / "debezium/pom.xml", "dependency:build-classpath",
+        run("mvn", "-q", "-f", CHECKS / "debezium/pom.xml", "dependency:build-classpath",
             f"-Dmdep.outputFile={classpath}")
         cluster = Cluster(testbed, engine_binary=options.postgres,
                           environment={"ENGINE_FAMILY": "postgresql", "DB_USER": USER, "LEADER_TIMEOUT": "2s"})
@@ -56,7 +59,7 @@ def main():
             "offset.flush.interval.ms": 1000, "retriable.restart.connector.wait.ms": 1000,
             "converter.schemas.enable": "false"}
         testbed.spawn("debezium", ["java", "-XX:TieredStopAtLevel=1", "-cp", classpath.read_text(),
-                                   BENCH / "debezium/Consume.java", *(f"{k}={v}" for k, v in properties.items())])
+                                   CHECKS / "debezium/Consume.java", *(f"{k}={v}" for k, v in properties.items())])
         testbed.wait_for("the consumers", lambda: len(query("SELECT 1 FROM pg_replication_slots WHERE active")) == 3)
 
         stop = threading.Event()
