@@ -219,10 +219,6 @@ class Family:
 
     def load(self, system):
         self._pgbench(system.port, "--initialize", "--quiet", "--scale=16")
-        self.create_inserts(system)
-
-    @staticmethod
-    def create_inserts(system):
         sql(system.port, "DROP TABLE IF EXISTS inserts;"
                          " CREATE TABLE inserts (id bigserial PRIMARY KEY, client int, payload text)")
 
