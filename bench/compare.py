@@ -1,28 +1,36 @@
 #!/usr/bin/python3
 """Compares Shared DB with its peers: throughput, p99 latency, CPU time, and the pause and the errors of a failover.
 
-Each round runs a workload once against every target, in rotating order. README.md describes the systems and the
-packages that they need. The results are Markdown tables on standard output.
+Each round runs a workload once on each disk against every target, in rotating order. README.md describes the systems
+and the packages that they need. The results are Markdown tables on standard output.
 """
 import argparse
 import collections
 import contextlib
 import importlib
 import itertools
-import os
 import pathlib
 import sys
 import threading
 import time
+import typing
 
+import disk
 import report
-from harness import BENCH, Testbed, cpu_seconds, current_commit, pause_trees, say
+import results
+from harness import Testbed, cpu_seconds, current_commit, pause_trees, rotated, say
 
 FAMILIES = ("mysql", "postgresql", "mongodb")
 WRITERS = 4  # for each target, during a fault
 WRITE_INTERVAL_SECONDS = 0.02
 RETRY_SECONDS = 0.1
 WARM_UP_RUN_SECONDS = 3
+FAULTS = (report.KILL, report.SILENT_LOSS)
+
+
+class Outcome(typing.NamedTuple):
+    pause_s: float  # the longest time between two acknowledged writes of one client
+    errors: int  # of all clients together
 
 
 def warm_up(family, targets, cases, seconds):
@@ -51,20 +59,34 @@ def measure_run(family, target, case, seconds):
     return sample._replace(cpu_ms=used * 1000 / sample.transactions)
 
 
-def measure_throughput(family, targets, cases, options):
-    """Returns one sample for each round, by case and target."""
+def measure_throughput(family, storage, targets, cases, options):
+    """Returns one sample for each round, by disk, case and target."""
     say("loading the data and warming up")
     load_data(family, targets)
     warm_up(family, targets, cases, options.warm_up)
     load_data(family, targets)  # All systems start the rounds with the same data.
     samples = collections.defaultdict(list)
-    for number, case in itertools.product(range(options.rounds), cases):
-        first = number % len(targets)
-        for target in targets[first:] + targets[:first]:
+    for number, case, condition in itertools.product(range(options.rounds), cases, options.disks):
+        storage.select(condition)
+        for target in rotated(targets, number):
+            storage.verify(target.system)
             sample = measure_run(family, target, case, options.seconds)
-            samples[case, target.name].append(sample)
-            say(f"round {number + 1}, {case[0]}, {case[1]} connections, {target.name}: {sample.rate:.0f}/s")
+            samples[condition, case_name(case), target.name].append(sample)
+            say(f"round {number + 1}, {case_name(case)}, {condition} disk, {target.name}: {sample.rate:.0f}/s")
     return samples
+
+
+def throughput_figures(run, targets, samples):
+    """A ratio refers to the baseline's node in the same role, or else to the first target."""
+    names = [target.name for target in targets]
+    for (condition, case, name), rounds in samples.items():
+        for metric in "rate", "p99_ms", "cpu_ms":
+            yield run.figure(condition, case, name, metric, [getattr(sample, metric) for sample in rounds])
+        baseline = name.replace("Shared DB", "Baseline")
+        reference = baseline if baseline.startswith("Baseline") and baseline in names else names[0]
+        if name != reference:
+            pairs = zip(rounds, samples[condition, case, reference])
+            yield run.figure(condition, case, name, results.RATIO, [ours.rate / other.rate for ours, other in pairs])
 
 
 class Writer(threading.Thread):
@@ -130,53 +152,61 @@ def measure_fault(testbed, family, targets, fault):
         system.recover(leader)
     if lost := {key for writer in everyone for key in writer.acknowledged} - set(family.stored_keys(system)):
         raise RuntimeError(f"{targets[0].name} has lost {len(lost)} acknowledged writes")
-    return {name: report.Outcome(max(writer.longest_pause() for writer in group),
-                                 sum(writer.errors for writer in group)) for name, group in writers.items()}
+    return {name: Outcome(max(writer.longest_pause() for writer in group), sum(writer.errors for writer in group))
+            for name, group in writers.items()}
 
 
-def measure_failover(testbed, family, targets, options):
-    """Returns one outcome for each repetition, by fault and target."""
+def measure_failover(testbed, family, storage, targets, options):
+    """Returns one outcome for each repetition, by disk, fault and target."""
     outcomes = collections.defaultdict(list)
-    for _, group in itertools.groupby((t for t in targets if t.failover_ports), lambda target: target.system):
+    for system, group in itertools.groupby((t for t in targets if t.failover_ports), lambda target: target.system):
         sharing = list(group)
-        faults = (*report.FAULTS, report.SWITCHOVER) if sharing[0].runs_on_jvm else report.FAULTS
-        for _, fault in itertools.product(range(options.faults), faults):
+        faults = (*FAULTS, report.SWITCHOVER) if sharing[0].runs_on_jvm else FAULTS
+        faults = [fault for fault in faults if fault == report.KILL or not options.crashes_only]
+        for _, fault, condition in itertools.product(range(options.faults), faults, options.disks):
+            storage.select(condition)
+            storage.verify(system)
             for name, outcome in measure_fault(testbed, family, sharing, fault).items():
-                outcomes[fault, name].append(outcome)
-                say(f"{fault}, {name}: {outcome.pause:.2f} s, {outcome.errors} errors")
+                outcomes[condition, fault, name].append(outcome)
+                say(f"{fault}, {condition} disk, {name}: {outcome.pause_s:.2f} s, {outcome.errors} errors")
     return outcomes
+
+
+def failover_figures(run, outcomes):
+    return [run.figure(*key, metric, [getattr(outcome, metric) for outcome in repetitions])
+            for key, repetitions in outcomes.items() for metric in Outcome._fields]
 
 
 def family_class(name):
     return importlib.import_module(f"{name}_systems").Family
 
 
+def case_name(case):
+    return f"{case[0]}:{case[1]}"
+
+
 def matches(case, name):
-    return name in (case[0], f"{case[0]}:{case[1]}")
+    return name in (case[0], case_name(case))
 
 
 def compare(name, commit, options):
     with Testbed() as testbed:
         say(f"starting the systems of the family {name}")
-        family = family_class(name)(testbed, options.engine_binary)
+        storage, family = disk.Disk(testbed), family_class(name)(testbed, options.engine_binary)
         targets = family.targets(options.baseline)
         if unknown := [text for text in options.without if not any(text in target.name for target in targets)]:
             sys.exit(f"--without: the family {name} has no target {', '.join(unknown)}")
         targets = [target for target in targets if not any(text in target.name for text in options.without)]
-        cases = [case for case in family.CASES if any(matches(case, w) for w in options.workloads or [case[0]])]
-        samples = measure_throughput(family, targets, cases, options) if options.rounds else {}
-        outcomes = measure_failover(testbed, family, targets, options)
-    results, sections = report.Results([target.name for target in targets], samples, outcomes), {}
-    caption = f"Commit `{commit}`, {family.version()}, {len(os.sched_getaffinity(0))} cores. Medians and ranges of"
-    if samples:
-        sections[f"{name} load"] = (f"{results.load_table()}\n{caption} {options.rounds} rounds of {options.seconds} s,"
-                                    f" after {options.warm_up} s of warm-up.\n")
-    if outcomes:
-        sections[f"{name} failover"] = f"{results.failover_table()}\n{caption} {options.faults} faults.\n"
-    print(*sections.values(), sep="\n", flush=True)
-    if options.publish:
-        (BENCH / f"{name}.svg").write_text(results.svg())
-        report.publish(sections)
+        workloads = report.shown_cases(name) if options.shown else options.workloads
+        cases = [case for case in family.CASES if any(matches(case, w) for w in workloads or [case[0]])]
+        if options.rounds:
+            run = results.Run(name, commit, family.version(),
+                              f"rounds={options.rounds} seconds={options.seconds} warm-up={options.warm_up}")
+            samples = measure_throughput(family, storage, targets, cases, options)
+            report.deliver(results.THROUGHPUT, list(throughput_figures(run, targets, samples)), options.publish)
+        if outcomes := measure_failover(testbed, family, storage, targets, options):
+            run = results.Run(name, commit, family.version(), f"faults={options.faults}")
+            report.deliver(results.FAILOVER, failover_figures(run, outcomes), options.publish)
 
 
 def parse_options():
@@ -187,18 +217,23 @@ def parse_options():
 
     parser.add_argument("families", nargs="*", metavar="FAMILY", help=f"{', '.join(FAMILIES)} (default: all)")
     number("--warm-up", 120, "the seconds of load on each target of Shared DB before the first round")
-    number("--rounds", 5, "the runs for each target and case; 0 omits the throughput")
+    number("--rounds", 5, "the runs for each target, case and disk; 0 omits the throughput")
     number("--seconds", 10, "the duration of one run")
-    number("--faults", 3, "the faults of each kind for each system; 0 omits the failovers")
-    parser.add_argument("--workloads", nargs="+", default=[], metavar="NAME[:CONNECTIONS]",
+    number("--faults", 3, "the faults of each kind for each system and disk; 0 omits the failovers")
+    parser.add_argument("--crashes-only", action="store_true", help="omit the silent losses and the switchovers")
+    disk.add_option(parser)
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--workloads", nargs="+", default=[], metavar="NAME[:CONNECTIONS]",
                         help="for example insert or insert:16 (default: all)")
+    choice.add_argument("--shown", action="store_true", help="run only the workloads that the pages show")
     parser.add_argument("--without", nargs="+", default=[], metavar="TEXT",
                         help="omit the targets whose name contains a text, for example Galera or leader")
     parser.add_argument("--engine-binary", type=pathlib.Path, metavar="PATH",
                         help="the mariadbd, postgres or mongod of one family (default: the installed one)")
     parser.add_argument("--baseline", type=pathlib.Path, metavar="DIRECTORY",
                         help="another checkout of Shared DB, which replaces the peers")
-    parser.add_argument("--publish", action="store_true", help="replace the charts and the tables of README.md")
+    parser.add_argument("--publish", action="store_true",
+                        help="store the measured figures, keep all others, and rewrite the pages' tables")
     options = parser.parse_args()
     if not set(options.families) <= set(FAMILIES):
         parser.error(f"FAMILY: choose from {', '.join(FAMILIES)}")
@@ -212,8 +247,14 @@ def parse_options():
         parser.error(f"--baseline: {options.baseline} is not a checkout of Shared DB")
     if not options.rounds and not options.faults:
         parser.error("--rounds and --faults cannot both be 0")
-    if options.publish and (options.baseline or options.rounds < 3 or options.seconds < 10):
-        parser.error("--publish needs the peers, and at least 3 rounds of 10 seconds")
+    if options.publish and options.baseline:
+        parser.error("--publish needs the peers, not a baseline")
+    if options.publish and options.rounds:
+        if options.rounds < 3 or options.seconds < 5:
+            parser.error("--publish needs at least 3 rounds of 5 seconds")
+        for reference in (report.REFERENCES[name] for name in options.families or FAMILIES):
+            if any(text in reference for text in options.without):
+                parser.error(f"--publish needs the target {reference}, to which the ratios refer")
     return options
 
 

@@ -80,6 +80,7 @@ class Testbed(contextlib.ExitStack):
         self.directory = pathlib.Path(directory).resolve()
         self.directory.mkdir(parents=True, exist_ok=True)
         self._ports = parent._ports if parent else itertools.count(int(os.environ.get("BENCH_PORT", 23300)))
+        self.environment = {}  # added to that of each process that `spawn` starts
         self._processes = []
         self.callback(self._stop_processes)
         signal.signal(signal.SIGTERM, lambda number, frame: sys.exit(128 + number))
@@ -92,6 +93,7 @@ class Testbed(contextlib.ExitStack):
 
     def spawn(self, name, command, **options):
         """Starts a process that appends its output to the file NAME.log."""
+        options["env"] = options.get("env", os.environ) | self.environment
         with open(self.directory / f"{name}.log", "a") as log:
             process = subprocess.Popen([str(part) for part in command], **{"stdout": log, "stderr": log, **options})
         self._processes.append(process)
@@ -401,6 +403,12 @@ def node_targets(name, cluster):
             Target(f"{name} follower", cluster, lambda: cluster.follower().port, lambda: [cluster.follower().port])]
 
 
+def rotated(targets, round_number):
+    """Returns the order of one round, so that no target always runs first."""
+    first = round_number % len(targets)
+    return targets[first:] + targets[:first]
+
+
 def _stat(pid):
     """Returns the fields of /proc/PID/stat that follow the program's name."""
     return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
@@ -434,8 +442,8 @@ def require_equal_settings(name, actual, expected):
 
 
 def current_commit():
-    """Marks a commit with uncommitted changes, unless they are only in documents and charts."""
-    changed = run("git", "status", "--porcelain", "--untracked-files=no", "--", ":!*.md", ":!*.svg", cwd=CHECKOUT)
+    """Marks a commit with uncommitted changes, unless they are only in documents and published results."""
+    changed = run("git", "status", "--porcelain", "--untracked-files=no", "--", ":!*.md", ":!*.csv", cwd=CHECKOUT)
     return run("git", "rev-parse", "--short=8", "HEAD", cwd=CHECKOUT).strip() + "-dirty" * bool(changed)
 
 

@@ -132,21 +132,21 @@ class Family:
     ERRORS = pymysql.MySQLError
 
     def __init__(self, testbed, binary):
-        self._testbed, self._binary = testbed, require_program(binary or "/usr/sbin/mariadbd")
+        self._testbed, self.binary = testbed, require_program(binary or "/usr/sbin/mariadbd")
 
     def version(self):
-        return "MariaDB " + re.search(r"Ver ([\d.]+)", run(self._binary, "--version"))[1]
+        return "MariaDB " + re.search(r"Ver ([\d.]+)", run(self.binary, "--version"))[1]
 
     def targets(self, baseline):
         def cluster(name, checkout):
-            return Cluster(self._testbed, name, checkout, engine_binary=self._binary, cache_classes=False)
+            return Cluster(self._testbed, name, checkout, engine_binary=self.binary, cache_classes=False)
 
         ours = node_targets("Shared DB", cluster("cluster", CHECKOUT))
         if baseline:
             return node_targets("Baseline", cluster("baseline", baseline)) + ours
         settings = engine_settings(ours[0].port())
         options = [f"--{name}={value}" for name, value in settings.items()]
-        peers = [system(self._testbed, self._binary, options=options) for system in (SemiSync, Galera, Engine)]
+        peers = [system(self._testbed, self.binary, options=options) for system in (SemiSync, Galera, Engine)]
         for peer in peers:
             require_equal_settings(type(peer).__name__, engine_settings(peer.port), settings)
         semi_sync, galera, single = peers

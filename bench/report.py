@@ -1,146 +1,181 @@
-"""Turns measurements into Markdown tables and SVG charts.
+#!/usr/bin/python3
+"""Generates the tables of bench/README.md and README.md from the data files in bench/results.
 
-Every figure is a median with its range. A ratio is computed within each round first, so that a slow phase of the
-machine affects both of its sides.
+Each benchmark does this after a run with --publish. Run this program after you have edited or merged a data file.
 """
-import typing
-from statistics import median
+import textwrap
 
-from harness import BENCH
+import results
+from disk import LOCAL, SLOW
+from harness import BENCH, CHECKOUT
+from results import FAILOVER, PAGE_TIME, RATIO, ROUND_TRIPS, THROUGHPUT
 
-KILL = "`kill -9`"
-FAULTS = (KILL, "Silent loss")
-SWITCHOVER = "Switchover"  # only for Shared DB
-GRAY = "#768390"  # These colors are readable on both a white and a dark page.
-COLORS = {"Shared DB leader": "#2f81f7", "Shared DB follower": "#2da58d"}
-LEFT, TOP, PANEL_WIDTH, ROW_HEIGHT, PANELS_PER_ROW = 130, 50, 230, 18, 3
-BOLD = 'font-weight="600"'
+KILL, SILENT_LOSS, SWITCHOVER = "crash", "silent loss", "switchover"
+LEADER, FOLLOWER, ONE_SERVER = "Shared DB leader", "Shared DB follower", "One server"
+ROLES = {LEADER: "leader", FOLLOWER: "follower"}
+DISKS = {LOCAL: "local disk", SLOW: "slow disk"}
+ENGINES = {"mysql": "MariaDB", "postgresql": "PostgreSQL", "mongodb": "MongoDB"}
+NOT_MEASURED, TOO_NOISY = "Not measured", "Too noisy"
+TOLERANCE = 1 / 3  # A page shows a ratio only if every round is this close to the median. README.md states the rule.
+
+# The cases that the pages show. The data files may hold more.
+WRITES = {"mysql": [f"{name}:{count}" for name in ("insert", "write_only", "read_write") for count in (1, 16)],
+          "postgresql": ["insert:1", "insert:16", "tpcb-like:1", "tpcb-like:16"],
+          "mongodb": ["insert:1", "insert:16"]}
+READS = {"mysql": ["point_select:16"], "postgresql": [], "mongodb": ["read:16"]}
+OPERATIONS = ("Insert", "`BEGIN`, insert, `COMMIT`", "Query", "A read-only transaction with three queries")
+REFERENCES = {"mysql": "Semi-sync", "postgresql": "Patroni", "mongodb": "Replica set"}
+SYSTEMS = {("mysql", "Semi-sync"): "Semi-synchronous MariaDB",
+           ("mysql", ONE_SERVER): "One MariaDB server",
+           ("mysql", "Galera"): "Galera",
+           ("mysql", LEADER): "**Shared DB, MariaDB**",
+           ("postgresql", "Patroni"): "Patroni",
+           ("postgresql", LEADER): "**Shared DB, PostgreSQL**",
+           ("mongodb", "Replica set"): "MongoDB replica set",
+           ("mongodb", LEADER): "**Shared DB, MongoDB**"}
+WITHOUT_FAILOVER = ("Semi-sync", ONE_SERVER)
 
 
-class Outcome(typing.NamedTuple):
-    pause: float  # the longest time between two acknowledged writes of one client, in seconds
-    errors: int  # of all clients together
+def shown_cases(family):
+    return WRITES[family] + READS[family]
 
 
 def _rounded(value):
     return f"{value:,.0f}" if value >= 9.95 else f"{value:#.2g}"
 
 
-def summary(values, show=_rounded, unit=""):
-    """Returns the median and the range, as in "12 ms (9.5-14)"."""
-    values = list(values)
-    return f"{show(median(values))}{unit} ({show(min(values))}-{show(max(values))})"
+def _with_range(figure):
+    show = "{:.2f}".format if figure.metric == RATIO else _rounded
+    return f"{show(figure.median)} ({show(figure.low)}-{show(figure.high)})"
 
 
-def ratio_summary(values):
-    return summary(values, "{:.2f}".format)
+def _is_steady(figure):
+    return max(figure.high - figure.median, figure.median - figure.low) <= TOLERANCE * figure.median
 
 
-def table(header, rows):
+def _table(header, rows):
     lines = ["| " + " | ".join(row) + " |" for row in (header, *rows)]
     lines.insert(1, "|---|" + "--:|" * (len(header) - 1))
     return "\n".join([*lines, ""])
 
 
-def _text(x, y, content, attributes=""):
-    return f'<text x="{x:.0f}" y="{y:.0f}" {attributes}>{content}</text>'
+def print_figures(figures):
+    """Prints all figures of a run, including the noisy ones, with a column for each target."""
+    targets, rows = list(dict.fromkeys(figure.target for figure in figures)), {}
+    for figure in figures:
+        rows.setdefault((figure.metric, figure.case, figure.disk), {})[figure.target] = _with_range(figure)
+    print(_table(["Metric, case, disk", *targets],
+                 [[", ".join(key), *(rows[key].get(target, "") for target in targets)]
+                  for key in sorted(rows, key=lambda key: key[0])]), flush=True)
 
 
-class Results:
-    """The samples by case and target, and the outcomes by fault and target."""
+class Cells:
+    """Formats the published figures for one table, and remembers the ones that it has used."""
 
-    def __init__(self, targets, samples, outcomes):
-        self._targets, self._samples, self._outcomes = targets, samples, outcomes
-        self._cases = list(dict.fromkeys(case for case, _ in samples))
+    def __init__(self):
+        self._files = {name: results.read(name) for name in (THROUGHPUT, FAILOVER, PAGE_TIME, ROUND_TRIPS)}
+        self._used = []
 
-    def _reference(self, target):
-        """Returns the target to which a ratio refers: the baseline's node in the same role, or else the first one."""
-        baseline = target.replace("Shared DB", "Baseline")
-        return baseline if baseline.startswith("Baseline") and baseline in self._targets else self._targets[0]
+    def _find(self, name, *key):
+        if figure := self._files[name].get(key):
+            self._used.append(figure)
+        return figure
 
-    def _ratios(self, case, target):
-        pairs = zip(self._samples[case, target], self._samples[case, self._reference(target)])
-        return [sample.rate / reference.rate for sample, reference in pairs]
+    def median(self, name, *key, show=_rounded, unit=""):
+        figure = self._find(name, *key)
+        return show(figure.median) + unit if figure else NOT_MEASURED
 
-    def _throughput(self, case, target):
-        if target == self._reference(target):
-            return summary((sample.rate for sample in self._samples[case, target]), unit="/s")
-        return ratio_summary(self._ratios(case, target))
+    def ratio(self, name, *key):
+        if not (figure := self._find(name, *key, RATIO)):
+            return NOT_MEASURED
+        return _with_range(figure) if _is_steady(figure) else TOO_NOISY
 
-    def _latency(self, case, target):
-        return summary(sample.p99_ms for sample in self._samples[case, target])
+    def pause(self, family, disk, fault, target):
+        if target in WITHOUT_FAILOVER:
+            return "No failover"
+        return self.median(FAILOVER, family, disk, fault, target, "pause_s", unit=" s")
 
-    def _cpu_time(self, case, target):
-        return summary(sample.cpu_ms for sample in self._samples[case, target])
+    def writes(self, family, disk, target):
+        """Returns the lowest and the highest ratio of the write workloads, and their number if some are missing."""
+        if target == REFERENCES[family]:
+            return "1"
+        cases = WRITES[family]
+        figures = [figure for case in cases if (figure := self._find(THROUGHPUT, family, disk, case, target, RATIO))]
+        if not (ratios := sorted(figure.median for figure in figures if _is_steady(figure))):
+            return TOO_NOISY if figures else NOT_MEASURED
+        span = "-".join(dict.fromkeys(f"{ratio:.2f}" for ratio in (ratios[0], ratios[-1])))
+        return span if len(ratios) == len(cases) else f"{span} ({len(ratios)} of {len(cases)} workloads)"
 
-    def _failover(self, fault, target):
-        outcomes = self._outcomes.get((fault, target))
-        if not outcomes:
-            return "Not measured" if fault == SWITCHOVER else "No failover"
-        return f"{summary((o.pause for o in outcomes), unit=' s')}, {median(o.errors for o in outcomes):.0f} errors"
-
-    def load_table(self):
-        rows = []
-        for title, cell in (("Throughput", self._throughput), ("p99 latency, ms", self._latency),
-                            ("CPU time per transaction, ms", self._cpu_time)):
-            rows.append([f"**{title}**", *[""] * len(self._targets)])
-            rows += [[f"`{case[0]}`, {case[1]}", *(cell(case, target) for target in self._targets)]
-                     for case in self._cases]
-        return table(["Workload, connections", *self._targets], rows)
-
-    def failover_table(self):
-        return table(["Failover pause", *self._targets],
-                     [[fault, *(self._failover(fault, target) for target in self._targets)]
-                      for fault in (*FAULTS, SWITCHOVER)])
-
-    def _panels(self):
-        """Returns the title, the values by target and the end of the axis for each panel."""
-        ratios = {case: {target: self._ratios(case, target) for target in self._targets} for case in self._cases}
-        panels = [(f"{workload}, {count} connection{'s' * (count != 1)}", values, 2)
-                  for (workload, count), values in ratios.items()]
-        if not self._outcomes:
-            return panels
-        longest = max(outcome.pause for outcomes in self._outcomes.values() for outcome in outcomes)
-        for fault in FAULTS:
-            pauses = {target: [outcome.pause for outcome in self._outcomes.get((fault, target), ())]
-                      for target in self._targets}
-            panels.append((f"Pause in seconds: {fault.strip('`').lower()}", pauses, longest))
-        return panels
-
-    def svg(self):
-        panels, height = self._panels(), len(self._targets) * ROW_HEIGHT + 38
-        heading = "Throughput as a ratio to the first row" + ", and the pause of a failover" * bool(self._outcomes)
-        shapes = [_text(0, 16, heading, BOLD),
-                  _text(0, 34, "Bars show the median, and lines show the range. Ratios above 2 are cut off.")]
-        for number, (title, values, limit) in enumerate(panels):
-            left, top = LEFT + number % PANELS_PER_ROW * PANEL_WIDTH, TOP + number // PANELS_PER_ROW * height
-            shapes.append(_text(left, top + 12, title, BOLD))
-            for row, target in enumerate(self._targets):
-                y = top + 22 + row * ROW_HEIGHT
-                if left == LEFT:
-                    shapes.append(_text(left - 8, y + 11, target, 'text-anchor="end"'))
-                if values[target]:
-                    shapes += _bar(left, y, values[target], limit, COLORS.get(target, GRAY))
-        size = LEFT + PANELS_PER_ROW * PANEL_WIDTH, TOP + -(-len(panels) // PANELS_PER_ROW) * height
-        return "\n".join([
-            f'<svg xmlns="http://www.w3.org/2000/svg" width="{size[0]}" height="{size[1]}"'
-            f' font-family="system-ui, sans-serif" font-size="12" fill="{GRAY}">', *shapes, "</svg>\n"])
+    def caption(self):
+        """Names the commits of the used figures, and their disks if those have different commits."""
+        commits = {title: ", ".join(sorted({f"`{figure.commit}`" for figure in self._used if figure.disk == disk}))
+                   for disk, title in DISKS.items()}
+        commits = {title: names for title, names in commits.items() if names}
+        if len(set(commits.values())) > 1:
+            text = " and ".join(f"{names} on the {title}" for title, names in commits.items())
+        else:
+            text = next(iter(commits.values()), "")
+        return f"\n{textwrap.fill(f'Measured at {text}.', 120)}\n" if text else ""
 
 
-def _bar(left, y, values, limit, color):
-    low, middle, high = (min(value / limit, 1) * (PANEL_WIDTH - 55)
-                         for value in (min(values), median(values), max(values)))
-    return [f'<rect x="{left}" y="{y}" width="{middle:.1f}" height="14" rx="2" fill="{color}" opacity="0.7"/>',
-            f'<path d="M{left + low:.1f} {y + 7}H{left + high:.1f}" stroke="{GRAY}" stroke-width="1.5"/>',
-            _text(left + high + 5, y + 11, f"{median(values):.2f}")]
+def _systems(cells, faults):
+    header = ["System", *(f"Pause after a {fault}, {title}" for fault in faults for title in DISKS.values()),
+              *(f"Write throughput, {title}" for title in DISKS.values())]
+    return _table(header, [[title, *(cells.pause(family, disk, fault, target) for fault in faults for disk in DISKS),
+                            *(cells.writes(family, disk, target) for disk in DISKS)]
+                           for (family, target), title in SYSTEMS.items()])
 
 
-def publish(sections):
-    """Writes each text into README.md, between the comments <!-- NAME --> and <!-- end -->."""
-    page = BENCH / "README.md"
+def _throughput(cells):
+    header = ["Workload, connections",
+              *(f"{role.capitalize()}, {title}" for role in ROLES.values() for title in DISKS.values())]
+    return _table(header, [[f"{engine} `{case.replace(':', '`, ')}",
+                            *(cells.ratio(THROUGHPUT, family, disk, case, target)
+                              for target in ROLES for disk in DISKS)]
+                           for family, engine in ENGINES.items() for case in shown_cases(family)])
+
+
+def _page_time(cells):
+    columns = [(disk, request) for request in ("view", "save") for disk in DISKS]
+    rows = [[ONE_SERVER, *(cells.median(PAGE_TIME, "mysql", *column, ONE_SERVER, "time_ms", unit=" ms")
+                           for column in columns)]]
+    rows += [[role.capitalize(), *(cells.ratio(PAGE_TIME, "mysql", *column, target) for column in columns)]
+             for target, role in ROLES.items()]
+    return _table(["Database", *(f"{request.capitalize()}, {DISKS[disk]}" for disk, request in columns)], rows)
+
+
+def _round_trips(cells):
+    columns = [(family, target) for family in ("mysql", "postgresql") for target in ROLES]
+    return _table(["Operation", *(f"{ENGINES[family]} {ROLES[target]}" for family, target in columns)],
+                  [[operation, *(cells.median(ROUND_TRIPS, family, LOCAL, operation, target, "round_trips",
+                                              show="{:.1f}".format) for family, target in columns)]
+                   for operation in OPERATIONS])
+
+
+def _fill(page, tables):
+    """Writes each table between the comments <!-- NAME --> and <!-- end -->."""
     content = page.read_text()
-    for name, text in sections.items():
-        marker = f"<!-- {name} -->"
+    for name, generate in tables.items():
+        marker, cells = f"<!-- {name} -->", Cells()
         start = content.index(marker) + len(marker)
-        content = f"{content[:start]}\n\n{text}\n{content[content.index('<!-- end -->', start):]}"
+        end = content.index("<!-- end -->", start)
+        content = f"{content[:start]}\n\n{generate(cells)}{cells.caption()}\n{content[end:]}"
     page.write_text(content)
+
+
+def write_pages():
+    _fill(BENCH / "README.md", {"systems": lambda cells: _systems(cells, (KILL, SILENT_LOSS)),
+                                "throughput": _throughput, "page time": _page_time, "round trips": _round_trips})
+    _fill(CHECKOUT / "README.md", {"benchmark": lambda cells: _systems(cells, (KILL,))})
+
+
+def deliver(name, figures, publish):
+    """Prints the figures of a run. Publishing also stores them in the named data file, and rewrites the pages."""
+    print_figures(figures)
+    if publish:
+        results.store(name, figures)
+        write_pages()
+
+
+if __name__ == "__main__":
+    write_pages()

@@ -1,19 +1,22 @@
 #!/usr/bin/python3
 """Counts the round trips between nodes for which a client waits, on the leader and on a follower.
 
-A relay in front of each cluster port delays the traffic. The result is a Markdown table on standard output.
+A relay in front of each cluster port delays the traffic. The results are Markdown tables on standard output.
 """
 import argparse
 import asyncio
 import contextlib
 import functools
+import re
 import threading
 import time
 
 import pymysql
 
+import disk
 import postgresql_systems
 import report
+import results
 from harness import HOST, PASSWORD, USER, Cluster, Testbed, current_commit, say
 
 ROUND_TRIP_SECONDS = 0.08
@@ -93,44 +96,41 @@ def count_trips(log_in, cursor, steps):
 
 
 def measure_node(log_in):
-    """Yields a cell of the table for each operation."""
+    """Yields each operation with the round trips of its runs."""
     with log_in() as cursor:
-        for steps in OPERATIONS.values():
+        for operation, steps in OPERATIONS.items():
             trips = [count_trips(log_in, cursor, steps) for _ in range(WARM_UP_RUNS + RUNS)]
-            yield report.summary(trips[WARM_UP_RUNS:], "{:.1f}".format)
+            yield operation, trips[WARM_UP_RUNS:]
 
 
-def measure_family(testbed, network, family):
-    """Returns the columns of the table by their titles."""
+def measure_family(testbed, network, family, commit):
     product, session = FAMILIES[family]
     say(f"measuring {product}")
     cluster = start_cluster(testbed, network, family)
-    nodes = {"leader": cluster.leader(), "follower": cluster.follower()}
+    nodes = {report.LEADER: cluster.leader(), report.FOLLOWER: cluster.follower()}
     with session(cluster.port) as cursor:
         cursor.execute("CREATE SCHEMA trips")
         cursor.execute("CREATE TABLE trips.items (id SERIAL PRIMARY KEY, amount INT)")
-    columns = {f"{product} {role}": list(measure_node(functools.partial(session, node.port)))
-               for role, node in nodes.items()}
-    if cluster.leader() is not nodes["leader"]:
+        cursor.execute("SELECT version()")
+        version = re.search(r"\d[\d.]+", cursor.fetchone()[0])[0]
+    run = results.Run(family, commit, f"{product} {version}",
+                      f"runs={RUNS} round-trip-ms={ROUND_TRIP_SECONDS * 1000:.0f}")
+    figures = [run.figure(disk.LOCAL, operation, target, "round_trips", trips) for target, node in nodes.items()
+               for operation, trips in measure_node(functools.partial(session, node.port))]
+    if cluster.leader() is not nodes[report.LEADER]:
         raise RuntimeError("the leader changed during a measurement")
-    return columns
+    return figures
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    choice = parser.add_mutually_exclusive_group()
-    choice.add_argument("--family", choices=FAMILIES, help="measure only one family")
-    choice.add_argument("--publish", action="store_true", help="replace the table of README.md")
-    options, commit, network, columns = parser.parse_args(), current_commit(), SlowNetwork(), {}
+    parser.add_argument("--family", choices=FAMILIES, help="measure only one family")
+    parser.add_argument("--publish", action="store_true", help="store the figures, and rewrite the pages' tables")
+    options, commit, network = parser.parse_args(), current_commit(), SlowNetwork()
     with Testbed() as ports:
         for family in [options.family] if options.family else FAMILIES:
             with Testbed(parent=ports) as testbed:
-                columns |= measure_family(testbed, network, family)
-    text = (f"{report.table(['Operation', *columns], zip(OPERATIONS, *columns.values()))}\nCommit `{commit}`,"
-            f" round trips of {ROUND_TRIP_SECONDS * 1000:.0f} ms. Medians and ranges of {RUNS} runs.\n")
-    print(text)
-    if options.publish:
-        report.publish({"round trips": text})
+                report.deliver(results.ROUND_TRIPS, measure_family(testbed, network, family, commit), options.publish)
 
 
 if __name__ == "__main__":
