@@ -149,6 +149,11 @@ class ArchiveIT {
             Folders.delete(disks);
             Files.move(snapshot, disks);
             node.start();
+            // An internal error before the log has started would be logged, and so fail the test.
+            Poll.until(
+                    "the node lists its backups",
+                    BackupClient.TIMEOUT,
+                    () -> node.send("GET", "/v1/backups", "").statusCode() == 200);
             cluster.awaitReady();
 
             for (int id = 11; id <= 15; id++) {

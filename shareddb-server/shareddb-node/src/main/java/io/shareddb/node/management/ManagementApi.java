@@ -105,7 +105,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         }
 
         Optional<LogHistory> history() {
-            return member.get().map(ClusterMember::history);
+            return member.get().filter(ClusterMember::isLogStarted).map(ClusterMember::history);
         }
 
         /**

@@ -52,8 +52,8 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     @Override
     public LogHistory history() {
         return node.history()
-                .orElseThrow(
-                        () -> new ProblemException(Problem.unavailable(node.localName() + " is not in a cluster yet")));
+                .orElseThrow(() ->
+                        new ProblemException(Problem.unavailable(node.localName() + " has not opened its log yet")));
     }
 
     @Override

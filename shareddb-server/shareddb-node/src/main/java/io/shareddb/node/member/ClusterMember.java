@@ -706,6 +706,11 @@ public final class ClusterMember implements AutoCloseable {
         return role;
     }
 
+    /** Returns whether the log has started. Before that, its {@link #history} cannot be read. */
+    public boolean isLogStarted() {
+        return logStarted;
+    }
+
     public LogHistory history() {
         return history;
     }
