@@ -23,6 +23,8 @@ import org.bson.BsonTimestamp;
  * @see <a href="https://www.mongodb.com/docs/manual/tutorial/perform-maintence-on-replica-set-members/">Maintenance</a>
  */
 public final class StoppedMember {
+    private static final String TRUNCATION_POINT = "oplogTruncateAfterPoint";
+
     private StoppedMember() {}
 
     /** Implements {@link io.shareddb.engine.spi.EngineProvider#lastReplicaWrite}. */
@@ -45,13 +47,12 @@ public final class StoppedMember {
     private static WriteOrder lastWrite(MongoDatabase local) {
         // After a crash, the oplog may have holes beyond this point. The member discards that part at its next start.
         BsonDocument limit = local.getCollection("replset.oplogTruncateAfterPoint", BsonDocument.class)
-                .find(document("oplogTruncateAfterPoint", document("$gt", new BsonTimestamp())))
+                .find(document(TRUNCATION_POINT, document("$gt", new BsonTimestamp())))
                 .first();
+        BsonDocument kept =
+                limit == null ? document() : document("ts", document("$lte", limit.getTimestamp(TRUNCATION_POINT)));
         BsonDocument last = local.getCollection("oplog.rs", BsonDocument.class)
-                .find(
-                        limit == null
-                                ? document()
-                                : document("ts", document("$lte", limit.get("oplogTruncateAfterPoint"))))
+                .find(kept)
                 .sort(document("$natural", -1))
                 .first();
         return last == null ? WriteOrder.NONE : OplogPosition.of(0, last).writeOrder();
