@@ -370,7 +370,7 @@ public final class FootprintParser {
             } while (path.size() < 3
                     && tokens.isSymbol('.')
                     && tokens.advance() != SqlTokens.Kind.END
-                    && isNameAhead());
+                    && (isNameAhead() || isNumericPartAhead()));
             keyword = quoted || path.size() > 1 ? "" : path.get(0).toUpperCase(Locale.ROOT);
         } else {
             keyword = switch (tokens.kind()) {
@@ -390,6 +390,11 @@ public final class FootprintParser {
                     case STRING -> sql.charAt(tokens.begin()) == '"'; // This is a name in ANSI_QUOTES mode.
                     default -> false;
                 };
+    }
+
+    /** After a dot, recognizes the name in {@code shop.2024}, as opposed to the fraction in {@code WHERE .5}. */
+    private boolean isNumericPartAhead() {
+        return isNumberAhead() && sql.charAt(tokens.begin() - 2) > ' ';
     }
 
     private boolean isNumberAhead() {

@@ -33,6 +33,7 @@ class FootprintParserTest {
             WITH w AS (SELECT 1) DELETE FROM t WHERE id IN (SELECT id FROM u)  | DELETE t reads u
             DELETE a.*, v FROM t a LEFT JOIN u ON (a.x = u.x), v               | DELETE t DELETE v
             DELETE FROM a, b USING t a JOIN u b USING (id) JOIN v              | DELETE t DELETE u
+            DELETE FROM o.2024 WHERE .5 < a                                    | DELETE o.2024
             DELETE FROM a, b USING (t a, u b)                                  | DELETE t DELETE u
             INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE id = id           | INSERT t
             CREATE PROCEDURE p() BEGIN DO 1; CALL q; END; DELETE FROM t        | DELETE t
