@@ -170,7 +170,7 @@ class GeneratedStatementsIT {
                 statement.execute("DELETE FROM `2` WHERE u = " + value);
                 statement.execute("DELETE FROM gen.1 WHERE u = " + value);
             }
-            client.setCatalog("gen");
+            statement.execute("USE gen");
             for (String table : List.of("`2`", "gen.2")) {
                 assertThatThrownBy(() -> statement.execute("DELETE FROM " + table + " WHERE u = 7"))
                         .hasMessageContaining(REFUSAL);
