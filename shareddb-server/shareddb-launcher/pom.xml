@@ -191,6 +191,19 @@
     <profile>
       <!-- Writes target/bom.json, the list of jars for the SBOM of the container image. -->
       <id>image</id>
+      <dependencies>
+        <!-- The jar of shareddb-ui contains these browser libraries, so the SBOM must list them. -->
+        <dependency>
+          <groupId>org.mvnpm</groupId>
+          <artifactId>htm</artifactId>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>uplot</artifactId>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes the distribution's SBOM describe the shipped files. CycloneDX describes Maven's artifacts, which include
- * compile-time annotations and the signed jars of Bouncy Castle. The argument is the launcher's build directory.
+ * Makes an SBOM describe the shipped files. CycloneDX describes Maven's artifacts, which include compile-time
+ * annotations and the signed jars of Bouncy Castle. The argument is the directory that holds the SBOM and the jars.
  */
 final class CorrectSbom {
     private static final Set<String> BROWSER_GROUPS = Set.of("org.mvnpm", "org.webjars.npm");

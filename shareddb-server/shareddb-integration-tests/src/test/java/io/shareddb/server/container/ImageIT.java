@@ -5,6 +5,8 @@ import static io.shareddb.server.container.Family.POSTGRESQL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import com.github.dockerjava.api.command.InspectImageResponse;
@@ -64,9 +66,16 @@ class ImageIT {
         assertThat(image.getConfig().getUser()).isEqualTo("7071:7071");
         assertThat(image.getConfig().getLabels())
                 .containsKeys("org.opencontainers.image.version", "org.opencontainers.image.revision");
-        assertThat(Shell.ROOT.run(
-                        "docker run --rm --entrypoint cat " + Images.sharedDb(MYSQL) + " /opt/shareddb/sbom.cdx.json"))
+
+        String inImage = "docker run --rm -w /opt/shareddb --entrypoint sh " + Images.sharedDb(MYSQL) + " -c ";
+        String sbom = Shell.ROOT.run(inImage + "'cat sbom.cdx.json'");
+        assertThat(sbom)
                 .contains("CycloneDX", "pkg:maven/com.mysql/mysql-connector-j@", "pkg:deb/debian/mariadb-server-core@");
+        JsonNode components = new ObjectMapper().readTree(sbom).get("components");
+        String shipped = Shell.ROOT.run(inImage + "'sha256sum lib/* | cut -c 1-64'");
+        assertThat(components.findValues("hashes"))
+                .map(hashes -> hashes.at("/0/content").asText())
+                .containsExactlyInAnyOrderElementsOf(shipped.lines().toList());
     }
 
     @Test
