@@ -4,6 +4,7 @@
 Each benchmark does this after a run with --publish. Run this program after you have edited or merged a data file.
 """
 import textwrap
+from statistics import geometric_mean, median
 
 import results
 from disk import LOCAL, SLOW
@@ -90,21 +91,25 @@ class Cells:
             return NOT_MEASURED
         return _with_range(figure) if _is_steady(figure) else TOO_NOISY
 
-    def pause(self, family, disk, fault, target):
+    def pause(self, family, fault, target):
+        """Returns the span of the disks' medians."""
         if target in WITHOUT_FAILOVER:
             return "No failover"
-        return self.median(FAILOVER, family, disk, fault, target, "pause_s", unit=" s")
+        figures = [self._find(FAILOVER, family, disk, fault, target, "pause_s") for disk in DISKS]
+        if not all(figures):
+            return NOT_MEASURED
+        return "-".join(dict.fromkeys(map(_rounded, sorted(figure.median for figure in figures)))) + " s"
 
     def writes(self, family, disk, target):
-        """Returns the lowest and the highest ratio of the write workloads, and their number if some are missing."""
+        """Summarizes each round by the geometric mean of the ratios of all write workloads, so that none is omitted."""
         if target == REFERENCES[family]:
             return "1"
-        cases = WRITES[family]
-        figures = [figure for case in cases if (figure := self._find(THROUGHPUT, family, disk, case, target, RATIO))]
-        if not (ratios := sorted(figure.median for figure in figures if _is_steady(figure))):
-            return TOO_NOISY if figures else NOT_MEASURED
-        span = "-".join(dict.fromkeys(f"{ratio:.2f}" for ratio in (ratios[0], ratios[-1])))
-        return span if len(ratios) == len(cases) else f"{span} ({len(ratios)} of {len(cases)} workloads)"
+        figures = [self._find(THROUGHPUT, family, disk, case, target, RATIO) for case in WRITES[family]]
+        if not all(figures):
+            return NOT_MEASURED
+        means = [geometric_mean(map(float, ratios)) for ratios in zip(*(figure.values.split() for figure in figures))]
+        summary = figures[0]._replace(median=median(means), low=min(means), high=max(means))
+        return _with_range(summary) if _is_steady(summary) else TOO_NOISY
 
     def caption(self):
         """Names the commits of the used figures, and their disks if those have different commits."""
@@ -118,10 +123,11 @@ class Cells:
         return f"\n{textwrap.fill(f'Measured at {text}.', 120)}\n" if text else ""
 
 
-def _systems(cells, faults):
-    header = ["System", *(f"Pause after a {fault}, {title}" for fault in faults for title in DISKS.values()),
+def _systems(cells):
+    faults = (KILL, SILENT_LOSS)
+    header = ["System", *(f"Pause after a {fault}" for fault in faults),
               *(f"Write throughput, {title}" for title in DISKS.values())]
-    return _table(header, [[title, *(cells.pause(family, disk, fault, target) for fault in faults for disk in DISKS),
+    return _table(header, [[title, *(cells.pause(family, fault, target) for fault in faults),
                             *(cells.writes(family, disk, target) for disk in DISKS)]
                            for (family, target), title in SYSTEMS.items()])
 
@@ -164,9 +170,9 @@ def _fill(page, tables):
 
 
 def write_pages():
-    _fill(BENCH / "README.md", {"systems": lambda cells: _systems(cells, (KILL, SILENT_LOSS)),
-                                "throughput": _throughput, "page time": _page_time, "round trips": _round_trips})
-    _fill(CHECKOUT / "README.md", {"benchmark": lambda cells: _systems(cells, (KILL,))})
+    _fill(BENCH / "README.md", {"systems": _systems, "throughput": _throughput, "page time": _page_time,
+                                "round trips": _round_trips})
+    _fill(CHECKOUT / "README.md", {"benchmark": _systems})
 
 
 def deliver(name, figures, publish):
