@@ -2,6 +2,7 @@ package io.shareddb.launcher;
 
 import static io.shareddb.launcher.ServerCommand.STOP_WITH_STANDARD_INPUT;
 
+import io.shareddb.cluster.member.StateException;
 import io.shareddb.launcher.admin.CommandGroup;
 import io.shareddb.launcher.admin.ManagementCommands;
 import io.shareddb.launcher.terminal.CommandException;
@@ -161,6 +162,10 @@ public final class Main {
         if (exception instanceof CommandException failure) {
             printError(err, String.valueOf(failure.getMessage()));
             return failure.exitCode();
+        }
+        if (exception instanceof StateException) {
+            printError(err, String.valueOf(exception.getMessage()));
+            return ExitCodes.CANNOT_START;
         }
         if (exception instanceof IOException failure) {
             printError(err, FailureText.of(failure));

@@ -61,6 +61,19 @@ class RefusedStartIT {
     }
 
     @Test
+    @Tag(Tags.SLOW)
+    void errorNamesTheDamagedStateFile() throws Exception {
+        Files.writeString(directory.resolve("format"), "3 mysql\n");
+        Path state = Files.createFile(directory.resolve("node.json"));
+
+        Launcher.Outcome outcome = Launcher.run(
+                directory, Map.of("DATA_DIR", directory.toString(), "DB_INIT_PASS", "a-long-password"), "server");
+
+        assertThat(outcome.exitCode()).as(outcome.output()).isEqualTo(3);
+        assertThat(outcome.output()).contains(state + ": damaged").doesNotContain("internal error");
+    }
+
+    @Test
     void errorNamesThePortInUse() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = String.valueOf(socket.getLocalPort());
