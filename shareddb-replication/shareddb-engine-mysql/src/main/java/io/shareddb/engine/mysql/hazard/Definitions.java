@@ -98,6 +98,7 @@ final class Definitions implements AutoCloseable {
     /** In a join, the text does not show which table has a column. */
     private boolean hasAssignedColumn(Change change) {
         return change.columns().isEmpty()
+                || change.columns().contains(Change.NO_COLUMN)
                 || columnsOf(change.table()).stream().anyMatch(column -> change.columns()
                         .contains(column.name().toLowerCase(Locale.ROOT)));
     }

@@ -44,7 +44,10 @@ public record Footprint(
      *
      * @param columns the columns that an update assigns, in lower case; empty if it may assign any
      */
-    public record Change(Name table, Kind kind, Set<String> columns) {}
+    public record Change(Name table, Kind kind, Set<String> columns) {
+        /** Stands for a column that is assigned to itself. Such an update starts triggers, but no cascade. */
+        static final String NO_COLUMN = "";
+    }
 
     /** A call of a function, or else of a procedure. */
     public record Call(Name routine, boolean function) {}

@@ -126,7 +126,7 @@ public final class FootprintParser {
             assigns |= is("SET");
             setsKeyChecks |= assigns && isAssigned() && lastPart().equals("foreign_key_checks");
             setsZone |= assigns && isAssigned() && String.join(".", path).matches("(?i)(session.|local.)?time_zone");
-            prepares |= is("PREPARE") || is("IMMEDIATE");
+            prepares |= is("PREPARE") || (is("IMMEDIATE") && previousKeyword.equals("EXECUTE"));
             switch (BEFORE_EVENT_NAME.contains(previousKeyword) ? "" : keyword) {
                 case "INSERT", "REPLACE", "LOAD" -> readInsert();
                 case "UPDATE" -> readUpdate();
@@ -204,9 +204,9 @@ public final class FootprintParser {
                 skip();
                 boolean unchanged = path.equals(target)
                         && (tokens.isSymbol(',') || tokens.isSymbol(';') || tokens.kind() == SqlTokens.Kind.END);
-                for (int i = 0; i < tables.size() && !unchanged; i++) {
+                for (int i = 0; i < tables.size(); i++) {
                     if (target.size() == 1 || refersTo(target.get(target.size() - 2), tables.get(i))) {
-                        assignedColumns += columns.get(i).add(column) ? 1 : 0;
+                        assignedColumns += columns.get(i).add(unchanged ? Change.NO_COLUMN : column) ? 1 : 0;
                     }
                 }
             }

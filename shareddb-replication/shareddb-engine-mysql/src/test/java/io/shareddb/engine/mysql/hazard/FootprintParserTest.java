@@ -35,7 +35,7 @@ class FootprintParserTest {
             DELETE FROM a, b USING t a JOIN u b USING (id) JOIN v              | DELETE t DELETE u
             DELETE FROM o.2024 WHERE .5 < a                                    | DELETE o.2024
             DELETE FROM a, b USING (t a, u b)                                  | DELETE t DELETE u
-            INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE id = id           | INSERT t
+            INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE id = id           | INSERT t UPDATE t[]
             CREATE PROCEDURE p() BEGIN DO 1; CALL q; END; DELETE FROM t        | DELETE t
             CREATE TABLE n AS VALUES (f(1))                                    | f()
             DELETE HISTORY FROM t                                              | DELETE t
@@ -52,6 +52,7 @@ class FootprintParserTest {
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             SELECT 'DELETE FROM t', a.delete FOR UPDATE NOWAIT
             PREPARE s FROM 'Delete a row first'
+            SELECT immediate = 'DELETE FROM t'
             EXPLAIN DELETE FROM t
             REVOKE INSERT, DELETE ON t FROM u
             CREATE TABLE t (a INT REFERENCES p (id) ON DELETE SET NULL ON UPDATE CASCADE)
