@@ -209,8 +209,7 @@ abstract class ContinuityContract {
         third.kill();
         machines.network().cut(leader.index(), entry.index());
         gate.close();
-        leader.await(
-                "the loss of the quorum", status -> !status.path("writable").asBoolean());
+        Poll.until("the leader has lost its quorum", TIMEOUT, () -> leader.httpStatus("/primary") == 503);
         killLeaderAndItsAnswers();
         machines.network().heal();
         assertThat(stored(entry, "name FROM entries")).isEmpty();
