@@ -41,6 +41,8 @@
         <include>NOTICE</include>
         <include>README.md</include>
         <include>SECURITY.md</include>
+        <include>bench/README.md</include>
+        <include>bench/results/**</include>
         <include>docs/**</include>
       </includes>
       <excludes>
