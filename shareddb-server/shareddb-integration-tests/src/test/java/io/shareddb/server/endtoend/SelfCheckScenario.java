@@ -141,8 +141,8 @@ record SelfCheckScenario(TestCluster cluster) {
     }
 
     /**
-     * The leader divides with a higher precision than the followers, and no proxy sees the DDL. After a switchover, the
-     * new leader must report the difference.
+     * The leader divides with a higher precision than the followers, and no proxy sees the DDL. The followers must get
+     * the leader's values. After a switchover, the new leader must still compare the altered tables.
      */
     private void schemaChangeInARoutineIsChecked() throws Exception {
         awaitAllHealthy();
@@ -168,6 +168,10 @@ record SelfCheckScenario(TestCluster cluster) {
                     END""");
         }
         execute("CALL migrate()");
+        cluster.awaitHealthy(TIMEOUT);
+        cluster.assertEnginesEqual();
+
+        tamper(formerLeader.index(), "DELETE FROM a", "DELETE FROM c");
         cluster.switchover();
         awaitAllHealthy();
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'1s'}")
