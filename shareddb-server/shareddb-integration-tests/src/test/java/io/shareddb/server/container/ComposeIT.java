@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
 import com.mongodb.MongoException;
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class ComposeIT {
     private final DockerClient docker = DockerClientFactory.instance().client();
     private final String project =
             "shareddb-compose-it" + ProcessHandle.current().pid();
-    private final int firstPort = Host.freePorts(6);
+    private final int firstPort = FreePorts.allocate(6);
 
     @Test
     void managedEnginesLoseNoAcknowledgedRow(@TempDir Path directory) throws Exception {

@@ -1,13 +1,11 @@
 package io.shareddb.server.container;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.stream.IntStream;
 
 /** A client on the Docker host, which reaches nodes through their published ports. */
 final class Host {
@@ -25,21 +23,5 @@ final class Host {
                 .timeout(Duration.ofSeconds(5))
                 .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-    }
-
-    /** Returns the first of {@code count} consecutive free ports below the range of ephemeral ports. */
-    static int freePorts(int count) {
-        return IntStream.iterate(17_300, first -> first < 20_000, first -> first + count)
-                .filter(first -> IntStream.range(first, first + count).allMatch(Host::isFree))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port)) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

@@ -11,6 +11,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.Capability;
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
@@ -46,7 +47,7 @@ class ImageIT {
 
     private final DockerClient docker = DockerClientFactory.instance().client();
     private final String prefix = "shareddb-it" + ProcessHandle.current().pid() + "-";
-    private final int clientPort = Host.freePorts(6);
+    private final int clientPort = FreePorts.allocate(6);
     private final int adminPort = clientPort + 3;
 
     @AfterEach

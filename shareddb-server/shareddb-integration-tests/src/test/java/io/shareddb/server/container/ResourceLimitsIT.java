@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ResourceLimitsIT {
     private static final String PASSWORD = "yourpassword";
 
-    private final int port = Host.freePorts(1);
+    private final int port = FreePorts.allocate(1);
     private final Shell shell = new Shell(
             Shell.REPOSITORY,
             Map.of("NODE", "shareddb-limits" + ProcessHandle.current().pid()));
