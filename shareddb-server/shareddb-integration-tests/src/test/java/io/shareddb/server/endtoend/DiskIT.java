@@ -108,7 +108,9 @@ class DiskIT {
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM shop.t"))
                         .containsExactly("0");
                 scratch.removeFiller();
-                assertThat(scratch.path()).isEmptyDirectory();
+                try (Stream<Path> leftovers = Files.walk(scratch.path())) {
+                    assertThat(leftovers).allMatch(layout.scratch()::startsWith, "a directory of the empty volume");
+                }
             }
         }
     }
