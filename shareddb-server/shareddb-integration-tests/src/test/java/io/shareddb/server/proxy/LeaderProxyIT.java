@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -341,11 +342,30 @@ class LeaderProxyIT {
                     "KILL USER root"));
             if (engine.isMariaDb()) {
                 refused.add("SET STATEMENT session_track_system_variables = '' FOR SELECT 1");
+            } else {
+                refused.add("SET session_track_system_variables = '', session_track_gtids = CONCAT('O', 'FF')");
             }
             for (String sql : refused) {
                 assertThatThrownBy(() -> statement.execute(sql)).hasMessageContaining("Shared DB");
             }
             assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void commitWaitsForTheQuorumAfterItsTransactionHasChangedSessionTracking() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute("SET session_track_system_variables = ''");
+            statement.execute("INSERT INTO t (a) VALUES ('x')");
+            proxy.cluster.closeGate();
+            FutureTask<Boolean> commit = new FutureTask<>(() -> statement.execute("COMMIT"));
+            new Thread(commit).start();
+            TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
+            assertThat(commit).isNotDone();
+            proxy.cluster.completeCommits(true);
+            assertThat(commit.get(5, TimeUnit.SECONDS)).isFalse();
         }
     }
 

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.flavor;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +17,8 @@ import java.util.function.UnaryOperator;
 /**
  * The flavor-specific details that a proxy needs to manage client sessions. Variable names are in lower case.
  *
- * @param setupFormat the statement that enables session tracking, with {@code %s} for the list of variables
+ * @param fixedTrackers the assignments of the tracking variables that clients may not change
+ * @param trackersFormat the assignments of the other tracking variables, with {@code %s} for the list of variables
  * @param trackedVariables the system variables that {@link #setup()} makes the engine report
  * @param protectedVariables the tracked variables that clients may not change, each with its value as the engine
  *     reports it. A session that bypasses {@link StatementPolicy}, for example with dynamic SQL, is closed when the
@@ -31,7 +33,8 @@ import java.util.function.UnaryOperator;
  * @param processInfo implements {@link #supportsProcessInfo}
  */
 public record SessionDialect(
-        String setupFormat,
+        List<String> fixedTrackers,
+        String trackersFormat,
         Set<String> trackedVariables,
         Map<String, String> protectedVariables,
         BiFunction<String, Duration, String> awaitQuery,
@@ -61,21 +64,28 @@ public record SessionDialect(
      * each new backend connection and after each reset.
      */
     public String setup() {
-        return setup(Set.of());
+        List<String> assignments = new ArrayList<>(fixedTrackers);
+        assignments.add(trackers(Set.of()));
+        return "SET SESSION " + String.join(", ", assignments);
     }
 
     /**
-     * Returns the setup statement for a client that tracks additional variables.
+     * Returns the statement that restores the proxy's tracking after a client has changed it. The statement omits the
+     * fixed trackers, because MySQL refuses their assignment in a transaction.
      *
      * <p>If a variable is listed under two names, such as {@code transaction_isolation} and {@code tx_isolation}, the
      * engine reports the first. The client's names therefore come first.
      *
      * @param clientVariables the variable names; {@code *} means all variables
      */
-    public String setup(Set<String> clientVariables) {
+    public String restoreTracking(Set<String> clientVariables) {
+        return "SET SESSION " + trackers(clientVariables);
+    }
+
+    private String trackers(Set<String> clientVariables) {
         Set<String> names = new LinkedHashSet<>(clientVariables);
         names.addAll(trackedVariables);
-        return setupFormat.formatted(names.contains(ALL_VARIABLES) ? ALL_VARIABLES : String.join(",", names));
+        return trackersFormat.formatted(names.contains(ALL_VARIABLES) ? ALL_VARIABLES : String.join(",", names));
     }
 
     /**

@@ -13,7 +13,7 @@ class SessionDialectTest {
 
     @Test
     void clientNamesComeFirst() {
-        assertThat(dialect.setup(new LinkedHashSet<>(List.of("transaction_isolation", "autocommit"))))
+        assertThat(dialect.restoreTracking(new LinkedHashSet<>(List.of("transaction_isolation", "autocommit"))))
                 .contains("='transaction_isolation,autocommit,character_set_client,")
                 .contains(",tx_isolation,")
                 .containsOnlyOnce("autocommit");
@@ -21,6 +21,6 @@ class SessionDialectTest {
 
     @Test
     void wildcardReplacesAllNames() {
-        assertThat(dialect.setup(Set.of("*", "autocommit"))).contains("session_track_system_variables='*',");
+        assertThat(dialect.restoreTracking(Set.of("*", "autocommit"))).contains("session_track_system_variables='*',");
     }
 }

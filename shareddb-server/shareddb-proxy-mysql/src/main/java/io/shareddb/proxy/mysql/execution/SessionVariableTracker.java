@@ -305,7 +305,7 @@ final class SessionVariableTracker {
             runNextStep();
             return;
         }
-        String sql = dialect.get().setup(state.tracked().variables());
+        String sql = dialect.get().restoreTracking(state.tracked().variables());
         boolean upToDate = isUpToDate();
         state.variables().add(TRACKERS, sql, false);
         if (!backend.isOpen()) {

@@ -15,6 +15,7 @@ import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,8 @@ import java.util.Optional;
 /** The flavor for MariaDB 10.6 and newer. */
 public final class MariaDbFlavor extends MySqlFlavor {
     private static final SessionDialect SESSIONS = new SessionDialect(
-            "SET SESSION session_track_system_variables='%s', session_track_schema=1, session_track_state_change=1,"
+            /* fixedTrackers= */ List.of(),
+            "session_track_system_variables='%s', session_track_schema=1, session_track_state_change=1,"
                     + " session_track_transaction_info='CHARACTERISTICS'",
             SessionDialect.commonVariablesAnd("tx_isolation", "last_gtid", "sql_log_bin", "binlog_format"),
             Map.of("sql_log_bin", "ON", "binlog_format", "ROW"),

@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -21,9 +22,10 @@ import java.util.Optional;
 /** The flavor for MySQL 8.0.26 and newer. */
 public final class OracleMySqlFlavor extends MySqlFlavor {
     private static final SessionDialect SESSIONS = new SessionDialect(
+            List.of("session_track_gtids=OWN_GTID"),
             // The list of variables is assigned last, because any later change of a listed variable is reported and
             // would close the session.
-            "SET SESSION session_track_gtids=OWN_GTID, session_track_schema=ON, session_track_state_change=ON,"
+            "session_track_schema=ON, session_track_state_change=ON,"
                     + " session_track_transaction_info=CHARACTERISTICS, session_track_system_variables='%s'",
             SessionDialect.commonVariablesAnd(
                     "transaction_isolation", "sql_log_bin", "binlog_format", "gtid_next", "session_track_gtids"),
