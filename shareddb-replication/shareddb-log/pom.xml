@@ -75,6 +75,19 @@
           <artifactId>netty-tcnative-boringssl-static</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <!-- Only epoll reveals the retransmissions of a connection. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-native-epoll</artifactId>
+          <classifier>linux-x86_64</classifier>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-native-epoll</artifactId>
+          <classifier>linux-aarch_64</classifier>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

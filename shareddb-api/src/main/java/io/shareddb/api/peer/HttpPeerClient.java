@@ -39,12 +39,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +57,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -75,9 +76,8 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     private final Optional<NodeTls> tls;
     private final Duration silenceTimeout;
     private final ExecutorService executor;
-    private final ScheduledExecutorService timer;
     private final HttpClient client;
-    private final Set<ReportConnection> watches = ConcurrentHashMap.newKeySet();
+    private final Set<PeerConnection> watches = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a client without connecting to any node.
@@ -94,7 +94,6 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
         this.tls = tls;
         this.silenceTimeout = silenceTimeout;
         this.executor = Executors.newFixedThreadPool(2, DaemonThreads.factory(self + "-peer-client"));
-        this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(self + "-peer-timer"));
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_TIMEOUT)
@@ -113,7 +112,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     public CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<Void> answered = new CompletableFuture<>();
-        ReportConnection connection = new ReportConnection();
+        PeerConnection connection = new PeerConnection(new Socket());
         watches.add(connection);
         // The socket's timeouts do not cover the lookup of the host name.
         var unused = answered.orTimeout(silenceTimeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -143,10 +142,11 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     }
 
     /** Passes a report to {@code listener} for each line, until it returns false or the connection ends. */
-    private void readReports(PeerAddress address, ReportConnection connection, Predicate<PeerReport> listener) {
+    private void readReports(PeerAddress address, PeerConnection connection, Predicate<PeerReport> listener) {
         PeerReport report = null;
         try {
-            int status = connection.request(address, tls, CONNECT_TIMEOUT, silenceTimeout);
+            int status =
+                    connection.request(address, tls, "GET /v1/node?watch HTTP/1.0", CONNECT_TIMEOUT, silenceTimeout);
             if (status != 200) {
                 throw toException(address, status, connection.readLine().getBytes(StandardCharsets.UTF_8));
             }
@@ -314,28 +314,21 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     public InputStream open(Member donor, SnapshotFormat format) throws IOException {
         Duration timeout = format == SnapshotFormat.FILES ? FILE_COPY_TIMEOUT : ROW_COPY_TIMEOUT;
         String path = format == SnapshotFormat.FILES ? "/v1/snapshot?form=files" : "/v1/snapshot";
-        HttpRequest request = newRequest(donor.clusterAddress(), "GET", path, new byte[0])
-                .timeout(timeout)
-                .build();
-        HttpResponse<InputStream> response;
+        PeerAddress address = donor.clusterAddress();
+        // Unlike a plain socket, a channel ends a read when its thread is interrupted.
+        PeerConnection connection = new PeerConnection(SocketChannel.open().socket());
+        RuntimeException failure;
         try {
-            response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } catch (IOException e) {
-            throw new IOException(unreachable(donor.clusterAddress(), e).getMessage(), e);
-        }
-        InputStream body = response.body();
-        try {
-            if (response.statusCode() != 200) {
-                throw toException(donor.clusterAddress(), response.statusCode(), body.readNBytes(10_000));
+            int status = connection.request(address, tls, "GET " + path + " HTTP/1.1", CONNECT_TIMEOUT, timeout);
+            if (status == 200) {
+                return connection.body();
             }
-        } catch (PeerException | OperationException e) {
-            body.close();
-            throw new IOException(e.getMessage(), e);
+            failure = toException(address, status, connection.body().readNBytes(10_000));
+        } catch (IOException e) {
+            failure = unreachable(address, e);
         }
-        return new ReadTimeoutInputStream(body, timeout, timer);
+        connection.close();
+        throw new IOException(failure.getMessage(), failure);
     }
 
     @Override
@@ -361,7 +354,6 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     @Override
     public void close() {
         executor.shutdownNow(); // The executor stops first, so that a watch that starts now closes itself.
-        watches.forEach(ReportConnection::close);
-        timer.shutdownNow();
+        watches.forEach(PeerConnection::close);
     }
 }

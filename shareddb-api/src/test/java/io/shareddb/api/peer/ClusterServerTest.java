@@ -490,6 +490,17 @@ class ClusterServerTest {
     }
 
     @Test
+    void smallSnapshotEndsAtItsDeclaredLength() throws IOException {
+        source = Optional.of((out, progress) -> {
+            out.write(new byte[] {1, 2, 3});
+            return position();
+        });
+        try (InputStream in = client.open(donor, SnapshotFormat.ROWS)) {
+            assertThat(in.readAllBytes()).containsExactly(1, 2, 3);
+        }
+    }
+
+    @Test
     void severalThreadsCanWriteOneSnapshot() throws Exception {
         int threads = 4;
         int chunks = Depth.rounds("shareddb.snapshot.chunks", 8, 40, 40);

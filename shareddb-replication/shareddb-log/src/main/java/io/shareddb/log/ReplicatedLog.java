@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -43,7 +44,22 @@ public interface ReplicatedLog extends RetainedLog, AutoCloseable {
      */
     CompletionStage<Long> readBarrier();
 
+    /**
+     * Tests whether the log thread runs. That thread also writes and syncs the entries, so it hangs with its disk.
+     *
+     * @return a stage that completes on the log thread, or fails with {@link AppendException} if the log is not open
+     */
+    CompletionStage<Void> ping();
+
+    /** Returns the state that the log thread has published last. See {@link #ping}. */
     LogState state();
+
+    /**
+     * Returns the members to which this node replicates as the leader: they have acknowledged a request in the last few
+     * seconds, and are not far behind. The result is empty on other nodes, and becomes empty if the log thread hangs.
+     * Does not block.
+     */
+    Set<NodeId> followersInSync();
 
     @Override
     default long firstIndex() {

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -234,6 +235,11 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     }
 
     @Override
+    public Set<NodeId> followersInSync() {
+        return Set.of();
+    }
+
+    @Override
     public LogCursor read(long fromIndex) {
         return new LogCursor() {
             private long next = fromIndex;
@@ -268,6 +274,11 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     @Override
     public synchronized List<LogSegment> segments() {
         return List.of(new LogSegment(disk.firstIndex, 0));
+    }
+
+    @Override
+    public CompletionStage<Void> ping() {
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
@@ -15,7 +16,8 @@ import java.util.List;
 
 /**
  * Connects to a server that has several addresses, such as a Unix socket and a TCP port. For a short statement, a Unix
- * socket has about a third less overhead than local TCP on both sides. Stateless.
+ * socket has about a third less overhead than local TCP on both sides. A connection to another machine has the limit
+ * {@link SilenceLimit#SESSION}. Stateless.
  */
 public final class SocketConnector {
     private SocketConnector() {}
@@ -52,7 +54,7 @@ public final class SocketConnector {
      * immediately, whereas TCP waits, so the next address is tried in that case too.
      *
      * @param loop the event loop of the channel, which need not be the calling thread
-     * @param addresses one or more instances of {@link UnixDomainSocketAddress} or {@link java.net.InetSocketAddress}
+     * @param addresses one or more instances of {@link UnixDomainSocketAddress} or {@link InetSocketAddress}
      * @param timeout the connect timeout for each address
      */
     public static void connectToFirst(
@@ -70,6 +72,10 @@ public final class SocketConnector {
         connectFuture.addListener(future -> {
             if (future.isSuccess()) {
                 connectFuture.channel().pipeline().remove(CloseOnError.class);
+                if (address instanceof InetSocketAddress tcp
+                        && !tcp.getAddress().isLoopbackAddress()) {
+                    SilenceLimit.SESSION.applyTo(connectFuture.channel());
+                }
                 listener.onConnected(connectFuture.channel());
             } else if (remaining.isEmpty()) {
                 listener.onConnectFailed(future.cause());
@@ -91,9 +97,6 @@ public final class SocketConnector {
         Bootstrap bootstrap = new Bootstrap().group(loop);
         return address instanceof UnixDomainSocketAddress
                 ? bootstrap.channel(EventLoops.domainClientChannel(loop))
-                : bootstrap
-                        .channel(EventLoops.clientChannel(loop))
-                        .option(ChannelOption.TCP_NODELAY, true)
-                        .option(ChannelOption.SO_KEEPALIVE, true);
+                : bootstrap.channel(EventLoops.clientChannel(loop)).option(ChannelOption.TCP_NODELAY, true);
     }
 }

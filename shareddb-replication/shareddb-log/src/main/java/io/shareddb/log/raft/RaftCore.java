@@ -38,6 +38,7 @@ import io.shareddb.log.RemovedException;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Failures;
+import io.shareddb.log.raft.internal.Acknowledgements;
 import io.shareddb.log.raft.internal.PublishedLogState;
 import io.shareddb.log.raft.internal.RecordedTimings;
 import io.shareddb.log.segment.SegmentLog;
@@ -52,6 +53,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -103,6 +105,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private final MemberChanges memberChanges;
     private final CatchUp catchUp;
     private final Elections elections;
+    private final Acknowledgements acknowledgements;
     private final List<PendingAppend> unwritten = new ArrayList<>();
     private final ArrayDeque<PendingAppend> pending = new ArrayDeque<>();
     private final List<Transfer> transfers = new ArrayList<>();
@@ -175,6 +178,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 listener::onReseedRequired);
         this.elections = new Elections(node, clock, transport, dependencies.random(), this::isStopped, this::afterTask);
         this.barriers = new ReadBarriers(transport.thread(), this::query);
+        this.acknowledgements = new Acknowledgements(transport.thread()::nanoTime, settings.leaderTimeout());
     }
 
     private CompletableFuture<Ordered<Object>> query() {
@@ -247,6 +251,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         if (message instanceof AppendEntriesRequest request) {
             requestFilter.append(request);
         } else if (message instanceof AppendEntriesSuccessResponse response) {
+            recordAcknowledgement(response);
             replicator.onSuccess(response);
             responseFilter.onSuccess(response);
         } else if (message instanceof VoteRequest request) {
@@ -261,6 +266,18 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         } else if (!isIgnored(message)) {
             handle(message);
         }
+    }
+
+    private void recordAcknowledgement(AppendEntriesSuccessResponse response) {
+        RaftState state = node.state();
+        if (state.leaderState() != null && response.getTerm() == state.term()) {
+            acknowledgements.record(Endpoint.id(response.getSender()), response.getLastLogIndex(), state.commitIndex());
+        }
+    }
+
+    /** Implements {@link ReplicatedLog#followersInSync}. Any thread may call this method. */
+    Set<NodeId> followersInSync() {
+        return acknowledgements.current();
     }
 
     /** A non-voter never stands for election, because MicroRaft would count its own vote. */
@@ -552,6 +569,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         if (wasLeader && (!isLeader || term != publishedTerm)) {
             ready = false;
             unwritten.clear();
+            acknowledgements.clear();
         }
         boolean changed = term != publishedTerm || !sameLeader;
         publishedTerm = term;
@@ -671,6 +689,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         raftThread.stop();
         outbox.stop();
         replicator.stop();
+        acknowledgements.clear();
         ready = false;
         publishedState.updateRole(publishedTerm, null, false);
         for (PendingAppend append : pending) {

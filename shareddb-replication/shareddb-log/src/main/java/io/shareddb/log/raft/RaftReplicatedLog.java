@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -267,6 +268,12 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return submit(barrier, running -> running.readBarrier(barrier));
     }
 
+    @Override
+    public CompletionStage<Void> ping() {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        return submit(future, running -> future.complete(null));
+    }
+
     /** Runs {@code call} on the log thread, or fails {@code future} if the log is not open. */
     private <T> CompletionStage<T> submit(CompletableFuture<T> future, Consumer<RaftCore> call) {
         RaftCore running = core;
@@ -296,6 +303,12 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     public LogState state() {
         SegmentLog opened = requireSegments();
         return publishedState.state(opened.firstIndex(), opened.lastIndex());
+    }
+
+    @Override
+    public Set<NodeId> followersInSync() {
+        RaftCore running = core;
+        return running == null ? Set.of() : running.followersInSync();
     }
 
     @Override

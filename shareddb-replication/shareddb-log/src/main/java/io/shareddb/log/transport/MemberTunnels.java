@@ -5,7 +5,6 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -13,9 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
@@ -25,9 +21,8 @@ import java.util.function.Consumer;
 public final class MemberTunnels implements AutoCloseable {
     private final SharedPort port;
     private final NettyLogTransport.Settings settings;
-    private final ExecutorService resolver = Executors.newCachedThreadPool(DaemonThreads.factory("tunnel-resolver"));
-    private final Map<InetSocketAddress, CompletableFuture<InetSocketAddress>> lookups = new ConcurrentHashMap<>();
     private final Map<Route, Future<Multiplexer>> multiplexers = new ConcurrentHashMap<>(); // Each changes on its loop.
+    private volatile boolean closed;
 
     private record Route(EventLoop loop, NodeId node, String service) {}
 
@@ -58,12 +53,10 @@ public final class MemberTunnels implements AutoCloseable {
         if (address.isEmpty()) {
             return opened.setFailure(new IOException("the address of " + node + " is unknown"));
         }
-        CompletableFuture<InetSocketAddress> lookup;
-        try {
-            lookup = resolve(address.get());
-        } catch (RejectedExecutionException e) {
-            return opened.setFailure(new IOException("this node is stopping", e));
+        if (closed) {
+            return opened.setFailure(new IOException("this node is stopping"));
         }
+        CompletableFuture<InetSocketAddress> lookup = settings.resolver().resolve(address.get());
         var unused = lookup.thenAcceptAsync(
                 resolved -> {
                     if (resolved.isUnresolved()) {
@@ -119,15 +112,6 @@ public final class MemberTunnels implements AutoCloseable {
         return connected;
     }
 
-    /** Shares one lookup among concurrent callers, so that a slow name server occupies one thread for each member. */
-    private CompletableFuture<InetSocketAddress> resolve(InetSocketAddress address) {
-        return lookups.computeIfAbsent(
-                        address,
-                        unused -> CompletableFuture.supplyAsync(
-                                () -> new InetSocketAddress(address.getHostString(), address.getPort()), resolver))
-                .whenComplete((resolved, failure) -> lookups.remove(address));
-    }
-
     private String qualify(NodeId node, String service) {
         return settings.cluster() + "/" + node + "/" + service;
     }
@@ -142,6 +126,6 @@ public final class MemberTunnels implements AutoCloseable {
 
     @Override
     public void close() {
-        resolver.shutdownNow();
+        closed = true;
     }
 }

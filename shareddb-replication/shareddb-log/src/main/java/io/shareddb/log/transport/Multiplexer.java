@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * <p>A stream may have up to {@link #WINDOW_BYTES} unconsumed bytes in each direction, as in HTTP/2 (RFC 9113, section
  * 5.2). The tunnel itself is always read, so a slow stream delays no other stream.
  *
- * <p>A tunnel that has been silent for 16 seconds closes with all its streams. TCP alone would keep it, and the locks
- * of its sessions, for a quarter of an hour if the peer loses its power while data is in flight.
+ * <p>A tunnel closes with all its streams after 16 seconds without a frame, so that a peer whose process hangs does not
+ * keep the locks of its sessions. The {@link Tunnel} itself detects a lost machine or network sooner.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the tunnel.
 public final class Multiplexer extends ByteToMessageDecoder {
@@ -52,7 +52,7 @@ public final class Multiplexer extends ByteToMessageDecoder {
     private static final Logger log = LoggerFactory.getLogger(Multiplexer.class);
     private static final int HEADER_BYTES = 8;
     private static final int BATCH_BYTES = 32 << 10;
-    private static final int MAX_SILENT_INTERVALS = 8; // TCP's sixth retransmission comes after about 13 seconds.
+    private static final int MAX_SILENT_INTERVALS = 8;
     private static final int MAX_UNUSED_INTERVALS = 30;
 
     /** The frame types, in the order of their codes. */

@@ -16,22 +16,18 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.EventLoops;
+import io.shareddb.log.io.SilenceLimit;
 import io.shareddb.log.io.WorkerPools;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.RefusalLog;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -53,7 +49,6 @@ public final class NettyLogTransport implements LogTransport {
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final int HIGH_WATER_BYTES = 8 << 20;
     private static final int MAX_TLS_HANDSHAKES = 256;
-    private static final int MAX_LOOKUPS = 16;
 
     /**
      * The identity and addresses that the transport uses.
@@ -62,16 +57,27 @@ public final class NettyLogTransport implements LogTransport {
      * @param self the id of this node
      * @param bind the address to listen on; port 0 selects a free port, see {@link #address}
      * @param addresses returns the current address of a node, or empty if it is not known yet. It is called on the log
-     *     thread before each connection attempt and must not block. Unresolved addresses are resolved on another
-     *     thread.
+     *     thread before each connection attempt and must not block.
      * @param tls authenticates the nodes
+     * @param resolver resolves the unresolved ones among the {@code addresses}
      */
     public record Settings(
             String cluster,
             NodeId self,
             InetSocketAddress bind,
             Function<NodeId, Optional<InetSocketAddress>> addresses,
-            Optional<NodeTls> tls) {}
+            Optional<NodeTls> tls,
+            AddressResolver resolver) {
+        /** Creates settings with a new resolver. */
+        public Settings(
+                String cluster,
+                NodeId self,
+                InetSocketAddress bind,
+                Function<NodeId, Optional<InetSocketAddress>> addresses,
+                Optional<NodeTls> tls) {
+            this(cluster, self, bind, addresses, tls, new AddressResolver());
+        }
+    }
 
     private final Settings settings;
     private final Optional<SharedPort> port;
@@ -79,7 +85,6 @@ public final class NettyLogTransport implements LogTransport {
     private final EventLoop loop;
     private final LoopThread thread;
     private final ThreadPoolExecutor handshakeExecutor;
-    private final ThreadPoolExecutor dnsExecutor; // Each lookup can block on an unresponsive resolver.
     private final RefusalLog refusalLog = new RefusalLog(log, System::nanoTime);
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private final Map<NodeId, Channel> inboundChannels = new HashMap<>();
@@ -107,13 +112,6 @@ public final class NettyLogTransport implements LogTransport {
         this.thread = new LoopThread(loop);
         // TLS handshakes run on their own thread, so that unauthenticated clients cannot slow down the log thread.
         this.handshakeExecutor = WorkerPools.create(1, MAX_TLS_HANDSHAKES, "shareddb-tls-" + settings.self());
-        this.dnsExecutor = new ThreadPoolExecutor(
-                0,
-                MAX_LOOKUPS,
-                5,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                new DefaultThreadFactory("shareddb-lookup-" + settings.self(), true));
     }
 
     @Override
@@ -173,6 +171,7 @@ public final class NettyLogTransport implements LogTransport {
     }
 
     private void initInbound(Channel channel) {
+        SilenceLimit.LOG.applyTo(channel);
         settings.tls().ifPresent(tls -> addTls(channel, tls.nettyServer().newEngine(channel.alloc())));
         FrameDecoder decoder = new FrameDecoder(Hello.MAX_BYTES);
         channel.pipeline()
@@ -203,36 +202,21 @@ public final class NettyLogTransport implements LogTransport {
     private void resolveAndConnect(Peer peer) {
         Optional<InetSocketAddress> address = settings.addresses().apply(peer.id());
         if (address.isEmpty()) {
-            peer.onDisconnected(false);
-        } else if (address.get().isUnresolved()) {
-            String host = address.get().getHostString();
-            int port = address.get().getPort();
-            // The JDK's DNS lookup blocks, so it must not run on the log thread.
-            try {
-                CompletableFuture.supplyAsync(() -> new InetSocketAddress(host, port), dnsExecutor)
-                        .thenAcceptAsync(resolved -> connect(peer, resolved), loop)
-                        .exceptionally(e -> {
-                            log.debug("cannot look up {}", host, e);
-                            return null;
-                        });
-            } catch (RejectedExecutionException e) { // All lookup threads are blocked. Retry later.
-                peer.onDisconnected(false);
-            }
+            peer.onDisconnected(Peer.Cause.OTHER);
         } else {
-            connect(peer, address.get());
+            settings.resolver().resolve(address.get()).thenAcceptAsync(resolved -> connect(peer, resolved), loop);
         }
     }
 
     private void connect(Peer peer, InetSocketAddress address) {
-        if (address.isUnresolved()) {
-            peer.onDisconnected(false);
+        if (address.isUnresolved() || closed) {
+            peer.onDisconnected(Peer.Cause.OTHER);
             return;
         }
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(EventLoops.clientChannel(group))
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(64 << 10, HIGH_WATER_BYTES))
                 .handler(new ChannelInitializer<Channel>() {
@@ -243,14 +227,15 @@ public final class NettyLogTransport implements LogTransport {
                 });
         bootstrap.connect(address).addListener((ChannelFuture future) -> {
             if (future.isSuccess()) {
-                future.channel().closeFuture().addListener(closeFuture -> peer.onDisconnected(false));
+                future.channel().closeFuture().addListener(closeFuture -> peer.onDisconnected(Peer.Cause.OTHER));
             } else {
-                peer.onDisconnected(future.cause() instanceof ConnectException);
+                peer.onDisconnected(Peer.Cause.of(future.cause()));
             }
         });
     }
 
     private void initOutbound(Channel channel, Peer peer) {
+        SilenceLimit.LOG.applyTo(channel);
         if (port.isPresent()) {
             channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
@@ -323,7 +308,6 @@ public final class NettyLogTransport implements LogTransport {
             loop.submit(this::disconnect).awaitUninterruptibly(2, TimeUnit.SECONDS);
         }
         handshakeExecutor.shutdown();
-        dnsExecutor.shutdown();
         var termination = group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
         if (!loop.inEventLoop()) {
             termination.awaitUninterruptibly(3, TimeUnit.SECONDS);
@@ -371,6 +355,11 @@ public final class NettyLogTransport implements LogTransport {
         @Override
         public void onFailure(Channel channel, String peer, Throwable cause) {
             logFailure(channel, peer, cause);
+            if (cause instanceof IOException) {
+                peers.values().stream()
+                        .filter(outgoing -> channel.equals(inboundChannels.get(outgoing.id())))
+                        .forEach(Peer::onInboundConnectionBroken);
+            }
         }
     }
 

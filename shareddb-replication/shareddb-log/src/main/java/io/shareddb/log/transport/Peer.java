@@ -2,7 +2,9 @@ package io.shareddb.log.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ConnectTimeoutException;
 import io.shareddb.log.NodeId;
+import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,22 @@ final class Peer {
 
     private static final int INITIAL_BACKOFF_MILLIS = 20;
     private static final int MAX_BACKOFF_MILLIS = 500;
+
+    /** The reason why a connection or an attempt has ended. */
+    enum Cause {
+        /** The peer's machine has answered that no process listens on the port. */
+        REFUSED,
+        /** The peer's machine has not answered the attempt. */
+        TIMED_OUT,
+        OTHER;
+
+        static Cause of(Throwable failedAttempt) {
+            if (failedAttempt instanceof ConnectTimeoutException) { // This is a subclass of ConnectException.
+                return TIMED_OUT;
+            }
+            return failedAttempt instanceof ConnectException ? REFUSED : OTHER;
+        }
+    }
 
     /** Opens connections for peers. Called on the event loop. */
     interface Connector {
@@ -111,7 +129,7 @@ final class Peer {
     }
 
     /** Schedules a reconnect after the connection was lost or could not be established. */
-    void onDisconnected(boolean refused) {
+    void onDisconnected(Cause cause) {
         boolean hadChannel = channel != null;
         channel = null;
         connecting = false;
@@ -121,14 +139,15 @@ final class Peer {
         if (connector.isClosed()) {
             return;
         }
-        consecutiveRefusals = refused ? consecutiveRefusals + 1 : 0;
+        consecutiveRefusals = cause == Cause.REFUSED ? consecutiveRefusals + 1 : 0;
         if (consecutiveRefusals == 2 && wasConnected) {
             // A lost connection and two refusals mean that the peer has stopped listening. A full backlog or a
             // transient error is unlikely.
             wasConnected = false;
             onRefused.run();
         }
-        int delay = hadChannel ? 1 : delayMillis;
+        // An attempt that timed out has waited long enough, and the network may return at any moment.
+        int delay = hadChannel || cause == Cause.TIMED_OUT ? 1 : delayMillis;
         if (!hadChannel) {
             delayMillis = Math.min(delayMillis * 2, MAX_BACKOFF_MILLIS);
         }
@@ -143,6 +162,17 @@ final class Peer {
     void onInboundConnection() {
         if (backOff != null) {
             endBackOff(backOff);
+        }
+    }
+
+    /**
+     * Replaces the connection, because the one in the opposite direction has broken. That one never has data in flight,
+     * so its silence is detected even without epoll.
+     */
+    void onInboundConnectionBroken() {
+        Channel current = channel;
+        if (current != null) {
+            current.close();
         }
     }
 

@@ -15,6 +15,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
 import io.shareddb.log.io.EventLoops;
+import io.shareddb.log.io.SilenceLimit;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.PendingConnections;
 import java.io.IOException;
@@ -77,7 +78,6 @@ public final class SharedPort implements AutoCloseable {
                 .channel(EventLoops.serverChannel(group))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
@@ -146,6 +146,7 @@ public final class SharedPort implements AutoCloseable {
     }
 
     private void forwardToSecondServer(Channel peer, int firstByte) {
+        SilenceLimit.LONG_WORK.applyTo(peer); // The response may be a snapshot.
         String header = proxyHeader(peer) + (char) firstByte;
         ChannelFuture connecting = new Bootstrap()
                 .group(peer.eventLoop())

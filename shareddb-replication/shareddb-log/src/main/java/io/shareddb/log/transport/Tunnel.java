@@ -4,19 +4,16 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.io.Sha256;
+import io.shareddb.log.io.SilenceLimit;
 import io.shareddb.log.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The service's own protocol follows, in which the client must speak first. Both sides receive a channel whose
- * automatic reading is off.
+ * automatic reading is off, and which has the limit {@link SilenceLimit#SESSION}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel.
 final class Tunnel {
@@ -48,7 +44,6 @@ final class Tunnel {
     private static final int KEY_BYTES = 64;
     private static final int TIMEOUT_SECONDS = 10;
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
-    private static final int KEEPALIVE_IDLE_SECONDS = 3;
 
     private Tunnel() {}
 
@@ -80,6 +75,7 @@ final class Tunnel {
             }
             remote.closeFuture()
                     .addListener(closed -> opened.tryFailure(new IOException(peer + " does not serve " + service)));
+            SilenceLimit.SESSION.applyTo(remote);
             remote.writeAndFlush(marker());
             tls.ifPresent(keys -> remote.pipeline().addFirst(keys.nettyClient().newHandler(remote.alloc())));
             remote.writeAndFlush(Unpooled.copiedBuffer(key(service), StandardCharsets.US_ASCII));
@@ -92,6 +88,7 @@ final class Tunnel {
      * @param services the receivers of authenticated channels, by {@link #key}
      */
     static void accept(Channel peer, Optional<NodeTls> tls, Map<String, Consumer<Channel>> services) {
+        SilenceLimit.SESSION.applyTo(peer);
         tls.ifPresent(keys -> peer.pipeline().addLast(keys.nettyServer().newHandler(peer.alloc())));
         peer.pipeline().addLast(new Preamble(KEY_BYTES, (channel, key) -> {
             Consumer<Channel> service = services.get(key);
@@ -103,18 +100,6 @@ final class Tunnel {
             }
         }));
         peer.config().setAutoRead(true);
-    }
-
-    /** Lets a side that only waits notice within seconds that the other side has dropped the connection. */
-    private static void enableKeepAlive(ChannelConfig config) {
-        boolean epoll = Epoll.isAvailable();
-        config.setOption(ChannelOption.SO_KEEPALIVE, true);
-        config.setOption(
-                epoll ? EpollChannelOption.TCP_KEEPIDLE : NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
-                KEEPALIVE_IDLE_SECONDS);
-        config.setOption(
-                epoll ? EpollChannelOption.TCP_KEEPINTVL : NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
-                1);
     }
 
     private static ByteBuf marker() {
@@ -149,7 +134,6 @@ final class Tunnel {
             if (received.length() > length) {
                 context.close();
             } else if (received.length() == length) {
-                enableKeepAlive(context.channel().config());
                 context.channel().config().setAutoRead(false);
                 context.pipeline().remove(this);
                 receiver.accept(context.channel(), received.toString());

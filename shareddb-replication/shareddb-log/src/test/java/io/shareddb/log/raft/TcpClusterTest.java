@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,6 +68,25 @@ class TcpClusterTest {
                     .isGreaterThanOrEqualTo(appends.get(499).join().index());
             awaitEntries(cluster, expected);
             assertThat(leader.log().timings().quorum().getTotalCount()).isEqualTo(500);
+        }
+    }
+
+    @Test
+    @Tag(Tags.SLOW)
+    void followerIsNotInSyncWhileItsDiskHangs() throws Exception {
+        try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
+            TcpCluster.Node leader = cluster.leader();
+            TcpCluster.Node follower = cluster.followers().get(0);
+            BooleanSupplier bothInSync = () -> leader.log().followersInSync().size() == 2;
+            TcpCluster.await("both followers are in sync", bothInSync);
+            assertThat(follower.log().followersInSync()).isEmpty();
+
+            follower.disk().stallOnce(Duration.ofSeconds(6));
+            append(leader, "one");
+            TcpCluster.await(
+                    "the follower drops out",
+                    () -> !leader.log().followersInSync().contains(follower.id()));
+            TcpCluster.await("the follower returns", bothInSync);
         }
     }
 

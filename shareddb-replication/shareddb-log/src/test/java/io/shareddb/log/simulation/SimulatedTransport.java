@@ -45,7 +45,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     }
 
     /** Simulates a process that gets no CPU time. Its timers and incoming frames wait until the pause is over. */
-    void pause(Duration duration) {
+    public void pause(Duration duration) {
         resumeNanos = Math.max(resumeNanos, time.nanos() + duration.toNanos());
     }
 

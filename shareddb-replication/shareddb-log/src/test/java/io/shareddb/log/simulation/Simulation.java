@@ -17,6 +17,9 @@ import java.util.stream.IntStream;
  * and all members must deliver a final entry.
  */
 final class Simulation {
+    /** A hung disk blocks the log thread for many leader timeouts. */
+    private static final int MAX_HANG_MILLIS = 5_000;
+
     private static final long MILLIS = 1_000_000;
     private static final long SECONDS = 1_000 * MILLIS;
     private static final int MAX_MEMBERS = 6;
@@ -154,7 +157,7 @@ final class Simulation {
             case 8 -> network.reportRefused(node.id(), 0.5); // The node may in fact be alive.
             case 9 -> compact(node);
             case 10 -> transfer(node);
-            case 11 -> node.pause(Duration.ofMillis(random.nextInt(1_000)));
+            case 11 -> node.pause(Duration.ofMillis(random.nextInt(random.nextInt(5) == 0 ? MAX_HANG_MILLIS : 1_000)));
             default -> network.heal();
         }
         if (random.nextInt(3) == 0) {

@@ -8,7 +8,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.PacketLoss;
 import io.shareddb.log.tls.NodeTls;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -31,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -242,6 +245,29 @@ class NettyLogTransportTest {
             }
         }
         assertThat(restarted.next()).isEqualTo("a: two");
+    }
+
+    @Test
+    @Tag(Tags.SLOW)
+    void silentConnectionIsReplacedByOneToTheCurrentAddress() throws Exception {
+        Node a = start("a", "test", "secret");
+        Node lost = start("b", "test", "secret");
+        a.send(lost.id(), "one");
+        assertThat(lost.next()).isEqualTo("a: one");
+
+        PacketLoss.silenceConnectionsTo(lost.transport().address());
+        addresses.remove(lost.id());
+        Node moved = start("b", "test", "secret");
+
+        String message = null;
+        while (message == null) {
+            a.send(moved.id(), "two");
+            message = moved.received().poll(100, TimeUnit.MILLISECONDS);
+        }
+        assertThat(message).isEqualTo("a: two");
+        while (lost.isConnected(a.id())) {
+            assertThat(lost.received().poll(100, TimeUnit.MILLISECONDS)).isNull();
+        }
     }
 
     @Test
