@@ -28,8 +28,17 @@ public interface EngineProcess extends AutoCloseable {
         return "";
     }
 
-    /** Logs in on a new connection as the operator, whom the clients' connection limit does not affect. Blocks. */
+    /** Logs in on a new connection as the operator. A full connection limit is no failure. Blocks. */
     default void checkLogin() throws IOException {}
+
+    /**
+     * Opens a connection to the engine and waits for its first reply, which no lock of a client can delay. Every
+     * outcome except a timeout is an answer, including a refusal. Blocks.
+     *
+     * @param onReply runs at the first reply if this method then continues with a login, which may wait for a lock
+     * @throws java.net.SocketTimeoutException if the engine stays silent
+     */
+    default void probeConnection(Runnable onReply) throws IOException {}
 
     /**
      * Returns the engine's files, or empty for an external engine. The result is either always present or always empty.

@@ -1,11 +1,13 @@
 package io.shareddb.engine;
 
 import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
 import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.WriteOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An engine with its own replication, elections and majority commit. The cluster decides the members of its replica
@@ -38,6 +40,9 @@ public interface ReplicaSetEngine extends Engine {
 
     /** Returns the current state. Fails if the engine does not respond within {@link #LEADER_READ_TIMEOUT}. */
     MemberState memberState();
+
+    /** Returns those of {@code members} whose engines are consistent, and answer this engine's heartbeats. */
+    Set<NodeId> findHealthy(List<NodeId> members);
 
     /** A change, with its time in milliseconds since 1970 on its primary's clock. */
     record Write(WriteOrder order, long millis) {}

@@ -22,6 +22,7 @@ public final class AdminPoolFactory implements DataSourceFactory {
     private static final int MAX_CONNECTIONS = 8; // The account guard and the owner lease each hold one connection.
     private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration KEEPALIVE_INTERVAL = Duration.ofMinutes(2);
 
     /**
      * Limits the size of a response, because clients control the length of DDL text and the driver copies a response
@@ -31,6 +32,20 @@ public final class AdminPoolFactory implements DataSourceFactory {
 
     @Override
     public Connections open(String host, int port, Credentials account) {
+        return new Pool(new ClosablePool(configure(host, port, account)));
+    }
+
+    @Override
+    public Connections reserve(String host, int port, Credentials account) {
+        HikariConfig config = configure(host, port, account);
+        config.setMinimumIdle(MAX_CONNECTIONS);
+        config.setIdleTimeout(0);
+        config.setMaxLifetime(0);
+        config.setKeepaliveTime(KEEPALIVE_INTERVAL.toMillis());
+        return new Pool(new ClosablePool(config));
+    }
+
+    private static HikariConfig configure(String host, int port, Credentials account) {
         HikariConfig config = new HikariConfig();
         config.setPoolName("administration-" + port);
         config.setDataSource(createDataSource(host, port, account));
@@ -41,7 +56,7 @@ public final class AdminPoolFactory implements DataSourceFactory {
         config.setConnectionTimeout(CONNECTION_TIMEOUT.toMillis());
         config.setInitializationFailTimeout(-1); // The engine may not be running yet.
         config.setThreadFactory(DaemonThreads.factory("administration-" + port));
-        return new Pool(new ClosablePool(config));
+        return config;
     }
 
     /**
@@ -57,6 +72,7 @@ public final class AdminPoolFactory implements DataSourceFactory {
                 + "&connectionCollation=utf8mb4_general_ci"
                 // These variables also cover the driver's own queries.
                 + "&sessionVariables=" + InternalSessions.NO_LIMITS.replace(" ", "")
+                + "&socketFactory=" + EngineSocketFactory.class.getName()
                 + "&socketTimeout=" + CONNECTION_TIMEOUT.toMillis() + "&maxAllowedPacket=" + MAX_PACKET_BYTES);
         source.setUser(account.user());
         source.setPassword(account.password());

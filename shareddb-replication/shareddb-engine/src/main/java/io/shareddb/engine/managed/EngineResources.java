@@ -39,7 +39,7 @@ public final class EngineResources {
         return Math.min(directory.toFile().getUsableSpace(), dataDisk.toFile().getUsableSpace());
     }
 
-    /** Returns a loopback port that is free now, for a temporary engine. */
+    /** Returns a loopback port that is free now, and need not stay the same after a restart. */
     public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();

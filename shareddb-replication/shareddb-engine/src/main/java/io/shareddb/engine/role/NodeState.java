@@ -15,6 +15,6 @@ public enum NodeState {
     /** The node is handing over its work before it stops. */
     DRAINING,
     STOPPED,
-    /** The node needs intervention. {@link RoleView#reason} explains why. */
+    /** The node needs intervention, or makes no progress. {@link RoleView#reason} explains why. */
     FAILED
 }

@@ -8,6 +8,7 @@ import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.managed.ChildProcess;
+import io.shareddb.engine.managed.ConnectionProbe;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
@@ -17,6 +18,7 @@ import io.shareddb.engine.mongodb.oplog.MongoFamily;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
+import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.NodeId;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,6 +105,13 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         server().checkLogin();
     }
 
+    @Override
+    public void probeConnection(Runnable onReply) throws IOException {
+        Document ping = new Document("ping", 1).append("$db", "admin");
+        ConnectionProbe.awaitReply(
+                home.port(), Message.request(ping.toBsonDocument()).bytes());
+    }
+
     private Optional<Mongod> started() {
         return Optional.ofNullable(server);
     }
@@ -153,6 +163,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         List<String> options = new ArrayList<>(List.of(
                 "--replSet=" + ReplicaSetConfig.SET_NAME,
                 "--bind_ip=127.0.0.1," + socket(),
+                "--config=" + writeExemptions(),
                 // The leader of the log chooses the successor of a primary that steps down.
                 "--setParameter=enableElectionHandoff=false"));
         if (proxySocket().isPresent()) {
@@ -164,6 +175,17 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         server = launched;
         Files.writeString(pidFile(), launched.process().pid() + "\n");
         return launched;
+    }
+
+    /**
+     * Exempts the operator and the other members from the connection limit, and returns the configuration file. No
+     * option can express this setting. The members' socket is exempt only if the clients have their own.
+     */
+    private Path writeExemptions() throws IOException {
+        List<String> exempt = new ArrayList<>(List.of("127.0.0.1/32"));
+        proxySocket().ifPresent(unused -> exempt.add(socket().toString()));
+        Document settings = new Document("net", new Document("maxIncomingConnectionsOverride", exempt));
+        return Files.writeString(home.directory().resolve("engine.conf"), settings.toJson());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.shareddb.engine.mongodb.oplog.OplogPosition;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
 import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.io.Estimate;
 import io.shareddb.log.position.EnginePosition;
@@ -102,6 +103,21 @@ final class MongoEngine implements ReplicaSetEngine {
     }
 
     @Override
+    public Set<NodeId> findHealthy(List<NodeId> members) {
+        Set<String> healthy = healthyHosts();
+        return members.stream()
+                .filter(member -> healthy.contains(ReplicaSetConfig.host(member)))
+                .collect(Collectors.toSet());
+    }
+
+    private Set<String> healthyHosts() {
+        return members(server.admin("replSetGetStatus"))
+                .filter(member -> HEALTHY_STATES.contains(stateName(member)))
+                .map(member -> member.getString("name").getValue())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
     public Write lastWrite() {
         BsonDocument optimes = server.admin("replSetGetStatus").getDocument("optimes");
         return new Write(
@@ -180,10 +196,7 @@ final class MongoEngine implements ReplicaSetEngine {
     @Override
     public boolean reconfigure(Members members) {
         while (true) {
-            Set<String> healthy = members(server.admin("replSetGetStatus"))
-                    .filter(member -> HEALTHY_STATES.contains(stateName(member)))
-                    .map(member -> member.getString("name").getValue())
-                    .collect(Collectors.toSet());
+            Set<String> healthy = healthyHosts();
             ReplicaSetConfig config = readConfig();
             Optional<ReplicaSetConfig> next = config.next(members, healthy);
             if (next.isEmpty()) {

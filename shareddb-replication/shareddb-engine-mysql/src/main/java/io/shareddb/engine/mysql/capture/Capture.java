@@ -22,6 +22,7 @@ import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.handshake.ClientSession;
 import io.shareddb.protocol.packet.SqlException;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -144,13 +145,17 @@ public final class Capture implements AutoCloseable {
     }
 
     private void connectNow(EnginePosition from) {
+        connectNow(from, config.addresses());
+    }
+
+    private void connectNow(EnginePosition from, List<SocketAddress> addresses) {
         if (terminated) {
             return;
         }
-        SocketConnector.connectToFirst(loop, config.addresses(), CONNECT_TIMEOUT, new SocketConnector.Listener() {
+        SocketConnector.connectToFirst(loop, addresses, CONNECT_TIMEOUT, new SocketConnector.Listener() {
             @Override
             public void onConnected(Channel channel) {
-                login(channel, from);
+                login(channel, from, addresses.subList(1, addresses.size()));
             }
 
             @Override
@@ -160,12 +165,14 @@ public final class Capture implements AutoCloseable {
         });
     }
 
-    private void login(Channel channel, EnginePosition from) {
+    private void login(Channel channel, EnginePosition from, List<SocketAddress> alternatives) {
         ClientLoginConfig account =
                 ClientLoginConfig.of(config.account().user(), config.account().password());
         ClientLogin.addTo(channel.pipeline(), account).session().whenComplete((session, failure) -> {
             if (failure == null) {
                 setUp(channel, session, from);
+            } else if (EngineErrors.isConnectionLimit(failure) && !alternatives.isEmpty()) {
+                connectNow(from, alternatives); // The limit applies to the Unix socket, but not to the operator's port.
             } else {
                 onConnectionLost(null, failure);
             }

@@ -7,6 +7,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
+import io.shareddb.log.io.SilenceLimit;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
@@ -66,11 +67,13 @@ public final class BulkConnection implements AutoCloseable {
     private final Capabilities capabilities;
 
     /** Runs the login handler, which is written for an event loop, on an embedded channel. */
-    private BulkConnection(Socket socket, ClientLoginConfig config) throws IOException {
+    private BulkConnection(Socket socket, ClientLoginConfig config, Runnable onReply) throws IOException {
         EmbeddedChannel channel = new EmbeddedChannel();
         ChannelStreams streams = new ChannelStreams(socket, channel);
         CompletableFuture<ClientSession> session =
                 ClientLogin.addTo(channel.pipeline(), config).session().toCompletableFuture();
+        streams.exchange();
+        onReply.run();
         while (!session.isDone()) {
             streams.exchange();
         }
@@ -93,7 +96,7 @@ public final class BulkConnection implements AutoCloseable {
      * @throws EngineException if the engine refuses the login
      */
     public static BulkConnection open(EngineAccess access) throws IOException {
-        return open(new InetSocketAddress(access.host(), access.port()), access.account(), Map.of());
+        return open(access.operatorAddress(), access.account(), Map.of());
     }
 
     /** Connects to the given server with the given account, and applies {@link InternalSessions#SETUP}. */
@@ -105,16 +108,22 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Connects with the account and the TLS settings of {@code login}. */
     public static BulkConnection open(InetSocketAddress server, ClientLoginConfig login) throws IOException {
+        return open(server, login, () -> {});
+    }
+
+    private static BulkConnection open(InetSocketAddress server, ClientLoginConfig login, Runnable onReply)
+            throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
-            socket.setKeepAlive(true);
+            SilenceLimit.LONG_WORK.applyTo(socket);
             socket.connect(server, CONNECT_TIMEOUT_MILLIS);
             socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
             BulkConnection connection = new BulkConnection(
                     socket,
                     login.withCapabilities(REQUESTED_CAPABILITIES)
-                            .withRequestPublicKey(true)); // Same as for JDBC connections.
+                            .withRequestPublicKey(true), // Same as for JDBC connections.
+                    onReply);
             connection.execute(InternalSessions.SETUP);
             socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             return connection;
@@ -124,11 +133,32 @@ public final class BulkConnection implements AutoCloseable {
         }
     }
 
-    /** Logs in and out. Without {@code COM_QUIT}, the engine would log an aborted connection. */
+    /** Implements {@link io.shareddb.engine.EngineProcess#checkLogin}. */
     public static void checkLogin(EngineAccess access) throws IOException {
         try (BulkConnection connection = open(access)) {
-            connection.write(new byte[] {1, 0, 0, 0, 1}, HEADER_BYTES + 1);
+            connection.quit();
+        } catch (EngineException e) {
+            if (!EngineErrors.isConnectionLimit(e.getCause())) {
+                throw e;
+            }
         }
+    }
+
+    /**
+     * Implements {@link io.shareddb.engine.EngineProcess#probeConnection} on the clients' port. The probe completes the
+     * login, because an engine blocks a host that abandons too many handshakes.
+     */
+    public static void probe(EngineAccess access, Runnable onReply) throws IOException {
+        ClientLoginConfig login =
+                ClientLoginConfig.of(access.account().user(), access.account().password());
+        try (BulkConnection connection = open(new InetSocketAddress(access.host(), access.port()), login, onReply)) {
+            connection.quit();
+        }
+    }
+
+    /** Sends {@code COM_QUIT}, without which the engine would log an aborted connection. */
+    private void quit() throws IOException {
+        write(new byte[] {1, 0, 0, 0, 1}, HEADER_BYTES + 1);
     }
 
     private void write(byte[] bytes, int length) throws IOException {

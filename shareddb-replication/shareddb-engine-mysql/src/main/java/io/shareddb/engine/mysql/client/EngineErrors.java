@@ -1,8 +1,10 @@
 package io.shareddb.engine.mysql.client;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.protocol.packet.SqlException;
 import java.sql.SQLException;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The error numbers of MariaDB and MySQL that this module handles or sends, and the sets of numbers that it handles in
@@ -89,5 +91,10 @@ public final class EngineErrors {
     /** Returns the server's error number, or 0 if the failure is not an SQL error. */
     public static int code(EngineException failure) {
         return failure.getCause() instanceof SQLException sqlException ? sqlException.getErrorCode() : 0;
+    }
+
+    /** Returns whether {@code failure} is the engine's refusal of a login because of {@code max_connections}. */
+    public static boolean isConnectionLimit(@Nullable Throwable failure) {
+        return failure instanceof SqlException refused && refused.error().number() == TOO_MANY_CONNECTIONS;
     }
 }

@@ -247,7 +247,7 @@ public final class ExternalEngine implements MySqlProcess {
             throw new IllegalStateException("the engine was claimed without an operator account");
         }
         String address = resolveAddress();
-        DataSourceFactory.Connections opened = config.connections().open(address, config.port(), operator);
+        DataSourceFactory.Connections opened = config.connections().reserve(address, config.port(), operator);
         connections = opened;
         CompletableFuture<Integer> exitFuture = new CompletableFuture<>();
         List<String> allowedHosts = operatorHosts;
@@ -271,7 +271,8 @@ public final class ExternalEngine implements MySqlProcess {
                 config.address(), opened.dataSource(), dialect, config.owner().node());
 
         NetworkPath path = NetworkPath.detect(address, allowedHosts.get(0));
-        access = new EngineAccess(address, config.port(), Optional.empty(), path, operator, opened.dataSource(), false);
+        access = new EngineAccess(
+                address, config.port(), config.port(), Optional.empty(), path, operator, opened.dataSource(), false);
         exited = exitFuture;
         alive = true;
         if (killCount.get() != killsBefore) {
@@ -487,6 +488,11 @@ public final class ExternalEngine implements MySqlProcess {
     @Override
     public void checkLogin() throws IOException {
         BulkConnection.checkLogin(access());
+    }
+
+    @Override
+    public void probeConnection(Runnable onReply) throws IOException {
+        BulkConnection.probe(access(), onReply);
     }
 
     @Override

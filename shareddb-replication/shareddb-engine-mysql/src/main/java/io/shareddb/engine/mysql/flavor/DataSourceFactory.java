@@ -18,6 +18,14 @@ public interface DataSourceFactory {
     Connections open(String host, int port, Credentials account);
 
     /**
+     * Creates a pool that opens all of its connections in advance and keeps them, so that it continues to work when
+     * clients have used up the engine's limit.
+     */
+    default Connections reserve(String host, int port, Credentials account) {
+        return open(host, port, account);
+    }
+
+    /**
      * The connections to one engine with one account. The owner must close this object, which closes the idle
      * connections.
      */

@@ -17,6 +17,8 @@ import javax.sql.DataSource;
  *
  * @param host an address or a name
  * @param port the TCP port, 1 to 65535
+ * @param operatorPort the TCP port for the operator's own connections; on a managed engine, {@code max_connections}
+ *     does not apply to it, and on an external engine it equals {@code port}
  * @param socket the engine's Unix socket, if it is on this machine and its path is known
  * @param path how the engine sees the connections of this node
  * @param account the operator's own account, which has all privileges and is also used by the capture
@@ -27,6 +29,7 @@ import javax.sql.DataSource;
 public record EngineAccess(
         String host,
         int port,
+        int operatorPort,
         Optional<Path> socket,
         NetworkPath path,
         Credentials account,
@@ -56,10 +59,14 @@ public record EngineAccess(
         return NODE_USERS.stream().anyMatch(user::equalsIgnoreCase);
     }
 
-    /** Returns the addresses to connect to, the cheaper one first: the Unix socket, if there is one, and then TCP. */
+    /** Returns the address for the operator's own connections. */
+    public InetSocketAddress operatorAddress() {
+        return new InetSocketAddress(host, operatorPort);
+    }
+
+    /** Returns the operator's addresses, the cheaper one first: the Unix socket, if there is one, and then TCP. */
     public List<SocketAddress> addresses() {
-        return Stream.concat(
-                        socket.map(UnixDomainSocketAddress::of).stream(), Stream.of(new InetSocketAddress(host, port)))
+        return Stream.concat(socket.map(UnixDomainSocketAddress::of).stream(), Stream.of(operatorAddress()))
                 .toList();
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class EngineOptions {
     private static final int CLIENT_CONNECTIONS = 1000;
 
-    /** Extra connections for the operator, so that it can connect when clients have used up their limit. */
+    /** The operator's connections need no free slot, but MySQL counts them against the limit of the clients. */
     private static final int OPERATOR_CONNECTIONS = 32;
 
     /** The path of a Unix socket has at most 107 bytes on Linux, and 103 on macOS. */

@@ -23,8 +23,12 @@ interface EngineProgram {
 
     MySqlFlavor flavor();
 
-    /** Returns the options to add to those of {@link EngineOptions}. */
-    List<String> options(EngineBinaries binaries);
+    /**
+     * Returns the options to add to those of {@link EngineOptions}.
+     *
+     * @param operatorPort the port on which the engine accepts the operator regardless of {@code max_connections}
+     */
+    List<String> options(EngineBinaries binaries, int operatorPort);
 
     /**
      * Creates the system tables in the empty directory {@code data}, without a test database and without accounts that

@@ -231,9 +231,11 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         Path initFile = directory.resolve("engine-init.sql");
         Credentials operator = EngineAccess.newOperator();
         closeConnections();
+        int operatorPort = EngineFiles.call("cannot find a free port for the engine", EngineResources::freePort);
+        List<String> options = program.options(config.binaries(), operatorPort);
         process = EngineFiles.call("cannot start " + config.binaries().server(), () -> {
             InitFile.writeOwnerOnly(initFile, program.initFileSql(operator, config.clients(), createAccounts));
-            List<String> command = EngineOptions.of(config, program.options(config.binaries()), data.path(), initFile);
+            List<String> command = EngineOptions.of(config, options, data.path(), initFile);
             ChildProcess started = ChildProcess.start(command, directory, ChildProcess.NO_INPUT, logFile());
             if (expendable) {
                 ChildProcess.makeExpendable(started.pid());
@@ -241,11 +243,12 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             Files.writeString(directory.resolve("engine.pid"), started.pid() + "\n");
             return started;
         });
-        DataSourceFactory.Connections opened = config.connections().open("127.0.0.1", config.port(), operator);
+        DataSourceFactory.Connections opened = config.connections().open("127.0.0.1", operatorPort, operator);
         connections = opened;
         access = new EngineAccess(
                 "127.0.0.1",
                 config.port(),
+                operatorPort,
                 Optional.of(EngineOptions.socketPath(directory)),
                 NetworkPath.LOCAL,
                 operator,
@@ -468,6 +471,11 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     @Override
     public void checkLogin() throws IOException {
         BulkConnection.checkLogin(access());
+    }
+
+    @Override
+    public void probeConnection(Runnable onReply) throws IOException {
+        BulkConnection.probe(access(), onReply);
     }
 
     @Override

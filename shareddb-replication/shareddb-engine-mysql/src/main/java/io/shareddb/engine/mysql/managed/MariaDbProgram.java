@@ -27,8 +27,10 @@ final class MariaDbProgram implements EngineProgram {
     }
 
     @Override
-    public List<String> options(EngineBinaries binaries) {
+    public List<String> options(EngineBinaries binaries, int operatorPort) {
         return List.of(
+                "--extra-port=" + operatorPort,
+                "--extra-max-connections=200",
                 "--basedir=" + binaries.base(),
                 "--lc-messages-dir=" + binaries.share(),
                 "--proxy-protocol-networks=localhost", // the proxy sends client addresses over the Unix socket

@@ -40,8 +40,10 @@ final class MySqlProgram implements EngineProgram {
     }
 
     @Override
-    public List<String> options(EngineBinaries binaries) {
+    public List<String> options(EngineBinaries binaries, int operatorPort) {
         return List.of(
+                "--admin-address=127.0.0.1",
+                "--admin-port=" + operatorPort,
                 "--tls-version=", // no TLS: the proxy terminates it
                 "--auto-generate-certs=OFF",
                 "--mysqlx=OFF",

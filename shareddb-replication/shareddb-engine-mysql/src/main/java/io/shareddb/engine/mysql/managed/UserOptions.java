@@ -14,6 +14,7 @@ public final class UserOptions {
             user bind-address networking grant-tables name-resolve server-id read-only super-read-only log-error
             event-scheduler secure-file-priv require-secure-transport proxy-protocol-networks log-basename
             log-slave-updates log-replica-updates sync-binlog max-binlog-size enforce-gtid-consistency
+            extra-port extra-max-connections admin-address admin-port
             innodb-flush-log-at-trx-commit innodb-buffer-pool-size innodb-force-recovery innodb-read-only
             innodb-data-home-dir innodb-log-group-home-dir innodb-undo-directory aria-log-dir-path""".split("\\s+"));
 

@@ -21,6 +21,7 @@ import io.shareddb.engine.mysql.flavor.ReplicaSession;
 import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.EventLoops;
+import io.shareddb.log.io.SilenceLimit;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.auth.Credential;
@@ -107,6 +108,7 @@ public final class BinlogServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        SilenceLimit.SESSION.applyTo(channel); // An external engine may be on another machine.
                         accept(channel);
                     }
                 })

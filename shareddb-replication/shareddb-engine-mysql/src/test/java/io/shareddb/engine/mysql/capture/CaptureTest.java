@@ -15,16 +15,20 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,13 +48,15 @@ class CaptureTest {
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }
 
-    private Capture capture(int port) {
+    private Capture capture(int... ports) {
         InMemoryReplicatedLog log = new InMemoryReplicatedLog(Runnable::run);
         LogHistory history = new LogHistory(directory, List.of(FLAVOR), log, new NoOpListener());
         log.start(history);
         CaptureConfig config = new CaptureConfig(
                 FLAVOR,
-                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
+                IntStream.of(ports)
+                        .<SocketAddress>mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                        .toList(),
                 new Credentials("someone", "secret"),
                 Duration.ofSeconds(1),
                 2,
@@ -100,6 +106,25 @@ class CaptureTest {
                             .get(10, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class);
             engine.join();
+        }
+    }
+
+    @Test
+    void triesTheNextAddressIfTheConnectionLimitIsReached() throws Exception {
+        try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket reserved = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Capture capture = capture(full.getLocalPort(), reserved.getLocalPort())) {
+            var unused = capture.connect(FLAVOR.parsePosition(""));
+            try (Socket refused = full.accept()) {
+                refused.getOutputStream()
+                        .write(HexFormat.of()
+                                .parseHex(
+                                        "04000000" // length, sequence number
+                                                + "ff1004" // ERR; 1040, little endian
+                                                + "21")); // "!"
+                reserved.setSoTimeout(10_000);
+                reserved.accept().close();
+            }
         }
     }
 

@@ -22,6 +22,7 @@ class ParallelTableLoaderTest {
         EngineAccess neverContacted = new EngineAccess(
                 "127.0.0.1",
                 1,
+                1,
                 Optional.empty(),
                 NetworkPath.DIRECT,
                 new Credentials("user", "password"),

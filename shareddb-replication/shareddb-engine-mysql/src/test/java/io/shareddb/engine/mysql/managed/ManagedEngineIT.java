@@ -10,6 +10,7 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.admin.TableNameCase;
+import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.ApiAccount;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.testing.Tags;
@@ -25,8 +26,10 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +59,38 @@ class ManagedEngineIT {
                         () -> TestEngine.query(client, accounts).size() == 2);
             }
             assertThat(engine.process().isAlive()).isTrue();
+        }
+    }
+
+    @Test
+    void operatorConnectsWhileRootHoldsAllConnections() throws Exception {
+        List<Connection> clients = new ArrayList<>();
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.execute("SET GLOBAL max_connections = 10");
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 20; i++) {
+                            clients.add(engine.connectAsClient());
+                        }
+                    })
+                    .hasMessageContaining("Too many connections");
+
+            try (BulkConnection bulk = BulkConnection.open(engine.process().access());
+                    Connection first = engine.connectAsOperator();
+                    Connection second = engine.connectAsOperator();
+                    Connection third = engine.connectAsOperator()) {
+                assertThat(bulk.rows("SELECT 1")).hasSize(1);
+                for (Connection pooled : List.of(first, second, third)) {
+                    assertThat(TestEngine.query(pooled, "SELECT 1")).hasSize(1);
+                }
+            }
+            AtomicBoolean replied = new AtomicBoolean();
+            assertThatThrownBy(() -> engine.process().probeConnection(() -> replied.set(true)))
+                    .hasMessageContaining("Too many connections");
+            assertThat(replied).isTrue();
+        } finally {
+            for (Connection client : clients) {
+                client.close();
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package io.shareddb.engine.postgresql.managed;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.Credentials;
@@ -10,6 +12,7 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.managed.ChildProcess;
+import io.shareddb.engine.managed.ConnectionProbe;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
@@ -25,6 +28,7 @@ import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.PostgresSessions;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.engine.snapshot.FileSnapshots;
@@ -67,6 +71,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagedPostgres implements EngineProcess, DataDirectory, PostgresServer {
     private static final Logger log = LoggerFactory.getLogger(ManagedPostgres.class);
+    private static final String TOO_MANY_CONNECTIONS = "53300";
 
     private final ServerHome home;
     private final ServerSettings settings;
@@ -220,8 +225,17 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
         try {
             source.getConnection().close();
         } catch (SQLException e) {
-            throw new IOException(e.getMessage(), e);
+            if (!TOO_MANY_CONNECTIONS.equals(e.getSQLState())) {
+                throw new IOException(e.getMessage(), e);
+            }
         }
+    }
+
+    /** Asks for TLS, which the server declines before it reads any catalog. */
+    @Override
+    public void probeConnection(Runnable onReply) throws IOException {
+        byte[] request = ByteBufUtil.getBytes(StartupPacket.EncryptionRequest.TLS.write(Unpooled.buffer()));
+        ConnectionProbe.awaitReply(settings.port(), request);
     }
 
     @Override

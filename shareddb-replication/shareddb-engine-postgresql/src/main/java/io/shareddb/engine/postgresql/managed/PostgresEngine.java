@@ -394,7 +394,7 @@ final class PostgresEngine implements RelayEngine {
         // The query also shows that the server responds.
         String recovery = server().filter(
                         running -> !hasHandedOver() && running.postmaster().isReady())
-                .map(running -> running.value(
+                .map(running -> running.poll(
                         "SELECT CASE WHEN pg_is_in_recovery() THEN pg_get_wal_replay_pause_state() ELSE 'ended' END"))
                 .orElse("");
         if (phase != Phase.STANDBY) {

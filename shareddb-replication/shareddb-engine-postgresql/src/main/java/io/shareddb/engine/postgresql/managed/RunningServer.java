@@ -65,7 +65,8 @@ final class RunningServer {
     private final Map<String, Integer> limitsAtStart;
     private final WalRelay relay;
     private final Postmaster postmaster;
-    private final HikariDataSource pool = new HikariDataSource();
+    private final HikariDataSource pool;
+    private final HikariDataSource pollPool;
     private volatile boolean stopping;
     private volatile String startProgress = "";
     private volatile Stall stall = new Stall(WalPosition.EMPTY, 0);
@@ -105,19 +106,28 @@ final class RunningServer {
             relay.close();
             throw e;
         }
-        PGSimpleDataSource source =
-                PostgresSessions.operatorDataSource(postmaster.socket(), PostgresServer.METADATA_DATABASE);
-        source.setSocketTimeout((int) Engine.READ_TIMEOUT.toSeconds());
-        pool.setDataSource(source);
-        pool.setPoolName(context.nodeName() + "-engine");
-        pool.setMinimumIdle(0);
-        pool.setMaximumPoolSize(POOL_SIZE);
-        pool.setInitializationFailTimeout(-1);
-        pool.setConnectionTimeout(Engine.LEADER_READ_TIMEOUT.toMillis());
+        pool = newPool(postmaster.socket(), context.nodeName() + "-engine", POOL_SIZE);
+        pollPool = newPool(postmaster.socket(), context.nodeName() + "-engine-poll", 1);
+        pollPool.setMaxLifetime(0);
+        pollPool.setIdleTimeout(0);
         postmaster.whenExited().thenRun(() -> {
             relay.close();
             DaemonThreads.start(pool.getPoolName(), pool::close); // Closing may take seconds.
+            DaemonThreads.start(pollPool.getPoolName(), pollPool::close);
         });
+    }
+
+    private static HikariDataSource newPool(Path socket, String name, int size) {
+        PGSimpleDataSource source = PostgresSessions.operatorDataSource(socket, PostgresServer.METADATA_DATABASE);
+        source.setSocketTimeout((int) Engine.READ_TIMEOUT.toSeconds());
+        HikariDataSource created = new HikariDataSource();
+        created.setDataSource(source);
+        created.setPoolName(name);
+        created.setMinimumIdle(0);
+        created.setMaximumPoolSize(size);
+        created.setInitializationFailTimeout(-1);
+        created.setConnectionTimeout(Engine.LEADER_READ_TIMEOUT.toMillis());
+        return created;
     }
 
     /**
@@ -218,16 +228,24 @@ final class RunningServer {
     }
 
     Connection connection() throws SQLException {
+        return borrow(pool);
+    }
+
+    private Connection borrow(HikariDataSource source) throws SQLException {
         // A stopping server ends its sessions long before it exits. The pool would warn about each of them.
         if (!isServing()) {
             throw new SQLException("the engine is not running", "57P03");
         }
-        return pool.getConnection();
+        return source.getConnection();
     }
 
     /** Runs {@code call}, and reports a failure as an {@link EngineException}. */
     <T> T call(SqlCall<T> call) {
-        try (Connection connection = connection()) {
+        return call(pool, call);
+    }
+
+    private <T> T call(HikariDataSource source, SqlCall<T> call) {
+        try (Connection connection = borrow(source)) {
             return call.run(connection);
         } catch (SQLException e) {
             throw new EngineException("a statement of the operator failed: " + e.getMessage(), e);
@@ -236,5 +254,13 @@ final class RunningServer {
 
     String value(String query) {
         return call(connection -> Sql.value(connection, query));
+    }
+
+    /**
+     * Runs the query of a health poll on a connection that stays open and has no other user. A client's lock on a
+     * catalog can block all new connections and all lookups in the pool, which must not look like a hung engine.
+     */
+    String poll(String query) {
+        return call(pollPool, connection -> Sql.value(connection, query));
     }
 }

@@ -21,8 +21,9 @@ final class RefusedStatements {
                     "followers would index different words; use SET GLOBAL innodb_ft_server_stopword_table")
             .variables("GTID_* SERVER_ID", "the cluster assigns transaction ids")
             .variables("REPLICATE_* DEFAULT_MASTER_CONNECTION LOG_BIN_COMPRESS* ENCRYPT_BINLOG", REPLICATION_REASON)
+            .variables("EXTRA_MAX_CONNECTIONS", "these connections are reserved for the operator")
             .tables("GTID_SLAVE_POS")
-            .hints("skip_replication log_bin user_stopword rpl_semi soname")
+            .hints("skip_replication log_bin user_stopword rpl_semi soname extra_max")
             .build();
 
     private RefusedStatements() {}
