@@ -16,12 +16,15 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** A replicated log without entries. The test controls its leadership, its membership and its indexes. */
 public final class FakeLog implements ReplicatedLog {
@@ -34,8 +37,11 @@ public final class FakeLog implements ReplicatedLog {
     public long lastIndex = 10;
     public long commitIndex = 10;
     public final Map<NodeId, Long> matchIndexes = new HashMap<>();
+    public final Set<NodeId> outOfSync = new HashSet<>();
     public List<LogSegment> files = List.of(new LogSegment(1, 64 << 20));
     public Optional<LogStart> start = Optional.empty();
+
+    public CompletableFuture<Void> pingResult = CompletableFuture.completedFuture(null);
 
     public boolean barrierSucceeds;
     public long leaderCommitIndex;
@@ -68,10 +74,22 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     @Override
+    public CompletionStage<Void> ping() {
+        return pingResult;
+    }
+
+    @Override
     public LogState state() {
         boolean ready = leader.equals(Optional.of(LOCAL_ID));
         return new LogState(
                 term, leader, ready, commitIndex, commitIndex, firstIndex, lastIndex, members, members, matchIndexes);
+    }
+
+    @Override
+    public Set<NodeId> followersInSync() {
+        return members.all().stream()
+                .filter(member -> !member.equals(LOCAL_ID) && !outOfSync.contains(member))
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -314,8 +314,8 @@ public final class MembershipManager {
     }
 
     /**
-     * Counts the voters other than {@code excluded} that are reachable and can replicate. A voter that lacks entries
-     * which this node has compacted cannot acknowledge new ones.
+     * Counts the voters other than {@code excluded} that are reachable, and to which the log replicates. A voter that
+     * lacks entries which this node has compacted cannot acknowledge new ones.
      */
     private long countLiveVoters(LogState current, NodeId excluded) {
         List<PeerStatus> statuses = peers.get();
@@ -323,6 +323,7 @@ public final class MembershipManager {
                 .filter(voter -> !voter.equals(excluded))
                 .filter(voter -> voter.equals(self.id())
                         || (current.matchIndex().getOrDefault(voter, 0L) >= current.firstIndex() - 1
+                                && raftLog.followersInSync().contains(voter)
                                 && statuses.stream()
                                         .anyMatch(peer -> peer.reachable()
                                                 && peer.member().id().equals(voter))))
@@ -476,11 +477,12 @@ public final class MembershipManager {
                 && (settings.size() == 1 || staying.stream().anyMatch(MembershipManager::hasEngine));
     }
 
-    private static boolean hasCaughtUp(PeerStatus peer, LogState current) {
+    private boolean hasCaughtUp(PeerStatus peer, LogState current) {
         long match = current.matchIndex().getOrDefault(peer.member().id(), 0L);
         return peer.reachable()
                 && peer.lastKnown() != null
                 && peer.lastKnown().state() == NodeState.FOLLOWING
+                && raftLog.followersInSync().contains(peer.member().id())
                 && current.commitIndex() - match <= MAX_PROMOTION_LAG_ENTRIES;
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.cluster.peer;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
@@ -8,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +28,11 @@ import org.jspecify.annotations.Nullable;
  * @param operatorPid the process id of the operator
  * @param engine the engine, or null before its first start
  * @param disk the disk status, or null before the first check
- * @param copyPercent the progress of loading a snapshot, 0 to 100, or null if no snapshot is being loaded
+ * @param copyPercent the progress of loading a snapshot or of a replay, 0 to 100, or null if neither is in progress
  * @param conditions the conditions that the state does not express; {@code reason} describes them too
  * @param leaderPriority the preference for this node as the leader, 0 to 100
+ * @param links the node's working connections to other members, or null if it is too old to report them or has not
+ *     joined a cluster
  */
 public record NodeStatus(
         NodeState state,
@@ -48,7 +52,8 @@ public record NodeStatus(
         @JsonFormat(with = JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
         Set<Condition> conditions,
 
-        int leaderPriority) {
+        int leaderPriority,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Links links) {
 
     /** The prefix of the reason while a draining node is shutting down. */
     public static final String STOPPING = "is stopping";
@@ -72,6 +77,8 @@ public record NodeStatus(
 
         /** The node recovers, copies or rebuilds its data, which takes longer for more data. */
         LOADING_DATA(""),
+        /** A new or reseeded engine applies the history, and does not have the cluster's data yet. */
+        REPLAYING("replaying the Raft log"),
         /** The engine has the whole history and later writes of its own, so it could lead at once, but not follow. */
         AHEAD_OF_LOG(""),
         /** The leader continues to serve until a successor has caught up. */
@@ -83,7 +90,9 @@ public record NodeStatus(
         /** The cluster has removed or refused this process, which runs only to report that. */
         EXCLUDED(""),
         /** The node works, but needs an administrator. */
-        WARNING("");
+        WARNING(""),
+        /** A test write to the node's disk is overdue, so the leadership must not move there. */
+        DISK_SLOW("its disk is slow to answer");
 
         private final String text;
 
@@ -134,7 +143,8 @@ public record NodeStatus(
                 disk,
                 copyPercent,
                 Set.of(),
-                0);
+                0,
+                null);
     }
 
     /**
@@ -178,7 +188,8 @@ public record NodeStatus(
                 reason.isEmpty() || addition.isEmpty() ? reason + addition : reason + "; " + addition,
                 disk,
                 conditions,
-                leaderPriority);
+                leaderPriority,
+                links);
     }
 
     /**
@@ -187,7 +198,7 @@ public record NodeStatus(
     public NodeStatus withCondition(Condition condition, String detail) {
         Set<Condition> all = EnumSet.of(condition);
         all.addAll(conditions);
-        return copy(reason, disk, all, leaderPriority).withAddedReason(condition.text() + detail);
+        return copy(reason, disk, all, leaderPriority, links).withAddedReason(condition.text() + detail);
     }
 
     /** Returns a copy that needs an administrator, or this status if {@code warning} is empty. */
@@ -202,7 +213,7 @@ public record NodeStatus(
 
     /** Returns a copy of this status with the given disk status. */
     public NodeStatus withDisk(DiskStatus diskStatus) {
-        return copy(reason, diskStatus, conditions, leaderPriority);
+        return copy(reason, diskStatus, conditions, leaderPriority, links);
     }
 
     /** Returns a copy for comparisons that ignore the free disk space, which other programs change all the time. */
@@ -211,11 +222,19 @@ public record NodeStatus(
     }
 
     public NodeStatus withLeaderPriority(int priority) {
-        return copy(reason, disk, conditions, priority);
+        return copy(reason, disk, conditions, priority, links);
+    }
+
+    public NodeStatus withLinks(Links newLinks) {
+        return copy(reason, disk, conditions, leaderPriority, newLinks);
     }
 
     private NodeStatus copy(
-            String newReason, @Nullable DiskStatus newDisk, Set<Condition> newConditions, int priority) {
+            String newReason,
+            @Nullable DiskStatus newDisk,
+            Set<Condition> newConditions,
+            int priority,
+            @Nullable Links newLinks) {
         return new NodeStatus(
                 state,
                 newReason,
@@ -231,7 +250,33 @@ public record NodeStatus(
                 newDisk,
                 copyPercent,
                 newConditions,
-                priority);
+                priority,
+                newLinks);
+    }
+
+    /**
+     * A node's working connections to other members. If the engines replicate by themselves, a member is listed only if
+     * that replication works too. The record holds no times, so that the report of an idle node does not change.
+     *
+     * @param reaches the members that answer this node on their cluster port
+     * @param replicatesTo the members to which this node's Raft log replicates; empty unless the node is the leader
+     */
+    public record Links(Set<NodeId> reaches, Set<NodeId> replicatesTo) {
+        public Links {
+            reaches = Set.copyOf(reaches);
+            replicatesTo = Set.copyOf(replicatesTo);
+        }
+
+        /** Combines a node's evidence, and keeps the members that {@code engineConnected} accepts. */
+        public static Links of(List<PeerStatus> peers, Set<NodeId> followersInSync, Predicate<NodeId> engineConnected) {
+            return new Links(
+                    peers.stream()
+                            .filter(PeerStatus::reachable)
+                            .map(peer -> peer.member().id())
+                            .filter(engineConnected)
+                            .collect(Collectors.toSet()),
+                    followersInSync.stream().filter(engineConnected).collect(Collectors.toSet()));
+        }
     }
 
     /**

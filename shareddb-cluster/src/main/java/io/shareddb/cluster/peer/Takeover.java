@@ -7,6 +7,7 @@ import java.util.Locale;
 public enum Takeover {
     READY("can take over"),
     LAGGING("is still applying earlier transactions"),
+    UNREPLICATED("is not in sync with the leader's log"),
     STALLED("has not finished its current transaction"),
     UNCONFIRMED("awaits the comparison of an altered table"),
     STARTING("is not following yet"),
@@ -48,6 +49,11 @@ public enum Takeover {
             case DRAINING -> DRAINED;
             case STOPPED, FAILED -> FAILED;
         };
+    }
+
+    /** Returns the verdict for a follower to which the leader does not replicate, and whose own report is deceptive. */
+    public Takeover withoutReplication() {
+        return this == READY || this == LAGGING ? UNREPLICATED : this;
     }
 
     /** Returns whether the follower is ready, or normally becomes ready without an administrator. */

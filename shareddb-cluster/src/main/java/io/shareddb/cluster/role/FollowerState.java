@@ -1,26 +1,32 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeStatus.Condition;
+import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
 import io.shareddb.cluster.role.health.ApplierCrashDetector;
+import io.shareddb.cluster.role.health.ConnectionMonitor;
 import io.shareddb.cluster.role.health.EngineHealthMonitor;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState.Replay;
 import io.shareddb.cluster.role.reconcile.Reconciler;
 import io.shareddb.cluster.role.reconcile.Reconciliation;
 import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
+import io.shareddb.cluster.role.successor.SuccessorSelector;
 import io.shareddb.cluster.role.tuning.ParallelApplyTuner;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayEngine;
+import io.shareddb.log.NodeId;
 import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.history.TransactionCursor;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,10 +73,11 @@ final class FollowerState {
     private final PersistentRoleState savedState;
     private final UnconfirmedTables unconfirmed;
     private final CommitHorizonCheck commitHorizon;
-    private final LeadershipTransfer transfer;
+    private final StepDown stepDown;
     private final Reseeding reseeding;
     private final DurabilityPolicy durability;
     private final EngineHealthMonitor health;
+    private final ConnectionMonitor connections;
     private final Reconciler reconciler;
     private final BackOff reconcileBackOff;
     private ApplierStops applierStops = new ApplierStops();
@@ -88,19 +95,20 @@ final class FollowerState {
             UnconfirmedTables unconfirmed,
             CommitHorizonCheck commitHorizon,
             Adoption adoption,
-            LeadershipTransfer transfer,
+            StepDown stepDown,
             Reseeding reseeding,
             DurabilityPolicy durability) {
         this.context = context;
         this.savedState = savedState;
         this.unconfirmed = unconfirmed;
         this.commitHorizon = commitHorizon;
-        this.transfer = transfer;
+        this.stepDown = stepDown;
         this.reseeding = reseeding;
         this.durability = durability;
         this.health = new EngineHealthMonitor(
                 context.executor(), context.history(), context.settings().pollInterval());
         RoleDependencies dependencies = context.dependencies();
+        this.connections = new ConnectionMonitor(context.executor(), dependencies.engine());
         this.reconciler = new Reconciler(
                 dependencies.selfId(),
                 dependencies.engine(),
@@ -136,6 +144,26 @@ final class FollowerState {
                 : Optional.empty();
     }
 
+    /** Returns the replay in progress, unless the applier has halted in it. */
+    Optional<Replay> replay() {
+        long applied = health.progress().seq();
+        // A recovery from a lost quorum may have shortened the history.
+        return Optional.ofNullable(savedState.replay())
+                .filter(replay -> applied
+                        < Math.min(
+                                replay.untilSeq(), context.history().committed().seq()))
+                .filter(replay -> currentHalt().isEmpty());
+    }
+
+    /** Ends the replay if the engine has applied all of it. */
+    private void finishReplay(long appliedSeq) {
+        Replay replay = savedState.replay();
+        if (replay != null && appliedSeq >= replay.untilSeq()) {
+            savedState.setReplay(null);
+            context.wake().run();
+        }
+    }
+
     boolean isUnconfirmed() {
         return !unconfirmed.isEmpty();
     }
@@ -143,7 +171,7 @@ final class FollowerState {
     /** Waits for a leader that has the original rows, and returns whether another step is due immediately. */
     boolean awaitConfirmation(RoleInputs.Snapshot inputs) {
         UnconfirmedTables.Pending pending = unconfirmed.pending();
-        transfer.stepDownIfApplied(inputs, pending.seq(), true);
+        stepDown.ifApplied(inputs, pending.seq(), true);
         RoleDependencies dependencies = context.dependencies();
         if (inputs.leader().isEmpty()
                 || health.progress().seq() < context.history().committed().seq()
@@ -195,6 +223,7 @@ final class FollowerState {
         }
         failedPromotions = 0;
         savedState.setHaltedAfter(null);
+        savedState.setReplay(null);
     }
 
     /** Returns the number of consecutive failed attempts to follow. */
@@ -209,7 +238,29 @@ final class FollowerState {
 
     /** Returns whether the engine has been unresponsive for so long that other nodes should take over its work. */
     boolean isUnresponsive() {
+        return isInactive() || connections.isSilent(context.settings().failoverTimeout());
+    }
+
+    private boolean isInactive() {
         return health.isInactive(context.settings().failoverTimeout());
+    }
+
+    /** Forgets that the engine has been silent, because a restart cannot help an engine whose disk hangs. */
+    void excuseSilence() {
+        health.resetSilence();
+        connections.reset();
+    }
+
+    /**
+     * Returns whether the engine is so unresponsive that one of {@code candidates} should lead. An engine that still
+     * serves its open sessions yields only to a healthy one.
+     */
+    boolean mustYieldTo(List<NodeId> candidates) {
+        if (isInactive()) {
+            return !candidates.isEmpty();
+        }
+        List<PeerStatus> peers = context.dependencies().peers().get();
+        return connections.isHung() && candidates.stream().anyMatch(other -> SuccessorSelector.isReady(other, peers));
     }
 
     /** Counts new commits as a response of the engine. Called periodically while this node accepts writes. */
@@ -237,13 +288,24 @@ final class FollowerState {
 
     /** Returns the status message for an unresponsive engine. */
     String unresponsiveMessage() {
-        return "the engine has not answered for "
-                + context.settings().failoverTimeout().toMillis() + "ms";
+        return describeSilence(context.settings().failoverTimeout());
+    }
+
+    /** Returns the reason for the restart of a hung engine. */
+    String hangMessage() {
+        return describeSilence(context.settings().killTimeout());
+    }
+
+    private String describeSilence(Duration timeout) {
+        return health.isUnresponsive(timeout)
+                ? "the engine has not answered for " + timeout.toMillis() + "ms"
+                : "the engine answers no new connections";
     }
 
     /** Returns whether the engine has been unresponsive for so long that it should be restarted. */
     boolean isHung() {
-        return health.isUnresponsive(context.settings().killTimeout());
+        return health.isUnresponsive(context.settings().killTimeout())
+                || (connections.isHung() && context.dependencies().engine().isManaged());
     }
 
     /** Returns why the applier stopped, or null while it is running. */
@@ -273,7 +335,12 @@ final class FollowerState {
         if (haltedAfter != null && health.progress().seq() > haltedAfter) { // A retry alone does not end a halt.
             savedState.setHaltedAfter(null);
         }
-        health.poll(context.supervisor().relayEngine(), following && !isAhead(), onResponse, context.wake());
+        Runnable onAnswered = () -> {
+            connections.onPollAnswered();
+            onResponse.run();
+            finishReplay(health.progress().seq());
+        };
+        health.poll(context.supervisor().relayEngine(), following && !isAhead(), onAnswered, context.wake());
     }
 
     /** Switches between serial and parallel apply, based on lag. Called when the engine has reported its progress. */
@@ -309,6 +376,7 @@ final class FollowerState {
     void reset() {
         dataState = DataState.UNVERIFIED;
         health.reset();
+        connections.reset();
         commitHorizon.restart();
     }
 
@@ -353,7 +421,7 @@ final class FollowerState {
         if (result instanceof Reconciliation.Wait wait) {
             dataState = wait.ahead() ? DataState.AWAITING_ELECTION : DataState.UNVERIFIED;
             context.statusReason().set(wait.reason());
-            transfer.stepDown(inputs, wait.reason());
+            stepDown.now(inputs, wait.reason());
             return false;
         }
         if (result instanceof Reconciliation.Reseed reseed) {
@@ -364,6 +432,10 @@ final class FollowerState {
             reseeding.requestRewind(rewind.reason());
             return true;
         }
+        long committedSeq = context.history().committed().seq();
+        if (state.applied().text().isEmpty() && committedSeq > 0 && savedState.replay() == null) {
+            savedState.setReplay(new Replay(committedSeq, false));
+        }
         if (result instanceof Reconciliation.InstallImage image) {
             reseeding.installImage(image.seq());
             return true;
@@ -373,6 +445,7 @@ final class FollowerState {
         }
         Reconciliation.Follow follow = (Reconciliation.Follow) result;
         long nextSeq = context.history().resolve(follow.from()).nextSeq();
+        finishReplay(nextSeq - 1);
         halt = halt.filter(last -> last.seq() + 1 == nextSeq);
         if (halt.filter(last -> !last.isRetryDue(context.nanoTime())).isPresent()) {
             savedState.setHaltedAfter(nextSeq - 1);
@@ -507,7 +580,7 @@ final class FollowerState {
     /** Ends a halt if possible, and returns whether another step is due immediately. */
     boolean resolveHalt(RoleInputs.Snapshot inputs) {
         Halt current = halt.orElseThrow();
-        transfer.stepDownIfApplied(inputs, current.seq() + 1, true);
+        stepDown.ifApplied(inputs, current.seq() + 1, true);
         if (reseeding.canSpareData(current.seq(), current.crashes())) {
             reseedPast(current);
         } else if (current.isRetryDue(context.nanoTime())) {

@@ -22,14 +22,20 @@ final class GracefulShutdown {
 
     private final RoleContext context;
     private final LeadershipTransfer transfer;
+    private final Switchover switchover;
     private final LeaderState leader;
     private final DurabilityPolicy durability;
     private @Nullable CompletableFuture<Void> dismissal; // Null until this node has given up its leadership.
 
     GracefulShutdown(
-            RoleContext context, LeadershipTransfer transfer, LeaderState leader, DurabilityPolicy durability) {
+            RoleContext context,
+            LeadershipTransfer transfer,
+            Switchover switchover,
+            LeaderState leader,
+            DurabilityPolicy durability) {
         this.context = context;
         this.transfer = transfer;
+        this.switchover = switchover;
         this.leader = leader;
         this.durability = durability;
     }
@@ -43,9 +49,8 @@ final class GracefulShutdown {
     boolean advance(RoleInputs.Snapshot inputs, boolean logStarted) {
         boolean hasLog = logStarted && inputs.fatalError() == null;
         if (dismissal == null) {
-            if (hasLog && inputs.isLeader() && !transfer.isFinished()) {
-                transfer.leave(leader.isWritable() && leader.demotionReason(inputs) == null);
-                transfer.advance(leader.isWritable());
+            if (hasLog && inputs.isLeader() && !switchover.isFinished()) {
+                handOver(inputs);
                 return false;
             }
             stopWriting(inputs);
@@ -63,6 +68,18 @@ final class GracefulShutdown {
         return true;
     }
 
+    /** Advances the switchover. A leader that has failed steps down first, so that nothing waits for its engine. */
+    private void handOver(RoleInputs.Snapshot inputs) {
+        String failure = leader.demotionReason(inputs);
+        if (failure != null && !switchover.isClosedForWrites()) {
+            leader.demote(inputs, failure);
+        }
+        if (switchover.isActive() || !transfer.isPending()) {
+            switchover.leave(leader.isWritable());
+            switchover.advance(leader.isWritable());
+        }
+    }
+
     private boolean leadsTheLog() {
         return context.dependencies()
                 .log()
@@ -73,8 +90,8 @@ final class GracefulShutdown {
 
     private void stopWriting(RoleInputs.Snapshot inputs) {
         boolean closedCleanly =
-                !leader.isWritable() || (transfer.isFinished() ? transfer.closedCleanly() : tryCloseForWrites());
-        transfer.onLeadershipLost(inputs, "the node has stopped");
+                !leader.isWritable() || (switchover.isFinished() ? switchover.closedCleanly() : tryCloseForWrites());
+        switchover.onLeadershipLost(inputs, "the node has stopped");
         leader.shutDown();
         context.dependencies().snapshotInstaller().cancel();
         if (!closedCleanly) {

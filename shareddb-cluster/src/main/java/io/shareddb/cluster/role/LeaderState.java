@@ -3,6 +3,7 @@ package io.shareddb.cluster.role;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.successor.SuccessorSelector;
 import io.shareddb.cluster.role.tuning.GroupCommitTuner;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayEngine;
@@ -38,6 +39,8 @@ final class LeaderState {
 
     private final RoleContext context;
     private final LeadershipTransfer transfer;
+    private final Switchover switchover;
+    private final StepDown stepDown;
     private final FollowerState follower;
     private final Reseeding reseeding;
     private final DurabilityPolicy durability;
@@ -53,11 +56,15 @@ final class LeaderState {
     LeaderState(
             RoleContext context,
             LeadershipTransfer transfer,
+            Switchover switchover,
+            StepDown stepDown,
             FollowerState follower,
             Reseeding reseeding,
             DurabilityPolicy durability) {
         this.context = context;
         this.transfer = transfer;
+        this.switchover = switchover;
+        this.stepDown = stepDown;
         this.follower = follower;
         this.reseeding = reseeding;
         this.durability = durability;
@@ -91,9 +98,9 @@ final class LeaderState {
      * @return whether another step is due immediately
      */
     boolean tryPromote(RoleInputs.Snapshot inputs) {
-        Optional<String> yieldReason = transfer.yieldReason(inputs).or(() -> Optional.ofNullable(reasonToYield()));
+        Optional<String> yieldReason = stepDown.yieldReason(inputs).or(() -> Optional.ofNullable(reasonToYield()));
         if (yieldReason.isPresent()) {
-            transfer.stepDown(inputs, yieldReason.get());
+            stepDown.now(inputs, yieldReason.get());
             return false;
         }
         Failure failure = lastFailure;
@@ -103,7 +110,7 @@ final class LeaderState {
                     failure.engineGeneration() != context.supervisor().generation();
             long remainingNanos = engineRestarted ? 0 : failure.retryAtNanos() - context.nanoTime();
             if (remainingNanos > 0 && !transfer.candidates().isEmpty()) {
-                transfer.stepDown(inputs, context.statusReason().text());
+                stepDown.now(inputs, context.statusReason().text());
                 context.wakeAfter(Duration.ofNanos(remainingNanos));
                 return false;
             }
@@ -114,10 +121,10 @@ final class LeaderState {
             }
         }
         if (!promotionBackOff.isDue(context.wake())) {
-            transfer.stepDown(inputs, "the last promotion failed");
+            stepDown.now(inputs, "the last promotion failed");
             return false;
         }
-        if (transfer.isTransferring()) {
+        if (transfer.isPending()) {
             return false;
         }
         promotion = new Promotion(
@@ -151,8 +158,8 @@ final class LeaderState {
         Promotion.Step step = current.nextStep();
         if (step == Promotion.Step.AWAIT_APPLIED
                 && context.millisSince(current.startedNanos()) >= CATCH_UP_GRACE.toMillis()) {
-            transfer.stepDownIfApplied(inputs, context.history().committed().seq(), false);
-            if (transfer.isTransferring()) {
+            stepDown.ifApplied(inputs, context.history().committed().seq(), false);
+            if (transfer.isPending()) {
                 return false;
             }
         }
@@ -179,20 +186,20 @@ final class LeaderState {
     }
 
     private void transferIfDue(RoleInputs.Snapshot inputs, Promotion current) {
-        if (inputs.draining() && current.isDone() && !transfer.isActive() && transfer.canDrain()) {
-            transfer.drain();
+        if (inputs.draining() && current.isDone() && !switchover.isActive() && switchover.canDrain()) {
+            switchover.drain();
         } else if (!inputs.draining()) {
-            transfer.cancelDrain();
+            switchover.cancelDrain();
         }
-        if (transfer.isActive()) {
-            transfer.advance(isWritable());
+        if (switchover.isActive()) {
+            switchover.advance(isWritable());
         }
     }
 
     private void onPromoted(Promotion current) {
         context.statusReason().clear();
         follower.onPromoted();
-        transfer.onPromoted();
+        stepDown.onPromoted();
         lastFailure = null;
         openTimeouts = 0;
         promotionBackOff.reset();
@@ -230,7 +237,7 @@ final class LeaderState {
         if (captureFailure != null) {
             return "the capture ended: " + captureFailure.getMessage();
         }
-        if (follower.isUnresponsive() && !transfer.candidates().isEmpty()) {
+        if (follower.isUnresponsive() && follower.mustYieldTo(transfer.candidates())) {
             return follower.unresponsiveMessage();
         }
         return current.isDone() ? null : promotionAbortReason(current);
@@ -326,7 +333,7 @@ final class LeaderState {
         if (engineLed) {
             follower.invalidate(); // The engine may be ahead of the history, so the next view must not allow reads.
         }
-        transfer.onLeadershipLost(inputs, reason);
+        switchover.onLeadershipLost(inputs, reason);
         context.publish().run();
         log.info("{} is no longer the leader: term={} {}", context.selfId(), former.term(), reason);
         reseeding.requestIfDiverged(former.captureFailure());
@@ -338,11 +345,11 @@ final class LeaderState {
                     !context.supervisor().isReady() || former.captureFailure() != null || follower.isUnresponsive();
             Duration leadershipDuration =
                     Duration.ofNanos(former.isDone() ? context.nanoTime() - leadingSinceNanos : 0);
-            transfer.onLeaderFailure(leadershipDuration, engineLost);
+            stepDown.onLeaderFailure(leadershipDuration, engineLost);
             if (engineLost) {
-                transfer.stepDownWithoutEngine(inputs, reason);
+                stepDown.withoutEngine(inputs, reason);
             } else {
-                transfer.stepDown(inputs, reason);
+                stepDown.now(inputs, reason);
             }
         }
         former.closeCapture();

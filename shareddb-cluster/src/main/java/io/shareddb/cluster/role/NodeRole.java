@@ -8,6 +8,7 @@ import io.shareddb.cluster.role.loop.StatusReason;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState.Replay;
 import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
 import io.shareddb.cluster.role.tuning.ReadConflicts;
 import io.shareddb.cluster.role.tuning.VariableReplicator;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
  * <p>The role is a reconciliation loop and does not react to individual events. It reads the current state (the leader,
  * the engine's condition, pending requests), performs one step toward the desired state, and repeats. A step may
  * therefore fail, be repeated or become obsolete, and the next iteration detects that. All steps run on one thread.
- * Listeners are called on that thread, outside of locks.
  */
 public final class NodeRole extends Role {
     private static final Logger log = LoggerFactory.getLogger(NodeRole.class);
@@ -51,7 +51,7 @@ public final class NodeRole extends Role {
     private final DurabilityPolicy durability;
     private final VariableReplicator variables;
     private final ReadConflicts readConflicts;
-    private final LeadershipTransfer transfer;
+    private final Switchover switchover;
     private final UnconfirmedTables unconfirmed;
     private final Reseeding reseeding;
     private final FollowerState follower;
@@ -62,6 +62,7 @@ public final class NodeRole extends Role {
     private final Runnable resumePolling = this::pollSoon; // The detector recognizes this instance.
 
     private volatile Optional<Condition> condition = Optional.empty();
+    private volatile Optional<Replay> replay = Optional.empty();
     private boolean idle; // Whether the engine was idle at the last poll. Role thread only.
     private long nextPoll; // Identifies the only scheduled poll that may run. Role thread only.
 
@@ -91,16 +92,18 @@ public final class NodeRole extends Role {
         this.durability = new DurabilityPolicy(dependencies, savedState, executor);
         this.variables = new VariableReplicator(executor);
         this.readConflicts = new ReadConflicts(executor, dependencies.clients(), settings.readConflictWait());
-        this.transfer = new LeadershipTransfer(
-                dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
+        LeadershipTransfer transfer = new LeadershipTransfer(context, adoption);
+        this.switchover = new Switchover(context, transfer);
+        StepDown stepDown = new StepDown(context, transfer, switchover);
         this.unconfirmed = new UnconfirmedTables(dependencies.store(), this::wake);
         this.reseeding = new Reseeding(context, savedState, unconfirmed, commitHorizon);
         this.follower = new FollowerState(
-                context, savedState, unconfirmed, commitHorizon, adoption, transfer, reseeding, durability);
-        this.leader = new LeaderState(context, transfer, follower, reseeding, durability);
-        GracefulShutdown shutdown = new GracefulShutdown(context, transfer, leader, durability);
-        this.stateMachine = new RoleStateMachine(context, transfer, follower, leader, reseeding, durability, shutdown);
-        this.viewBuilder = new RoleViewBuilder(context, transfer, follower, leader, reseeding, durability);
+                context, savedState, unconfirmed, commitHorizon, adoption, stepDown, reseeding, durability);
+        this.leader = new LeaderState(context, transfer, switchover, stepDown, follower, reseeding, durability);
+        GracefulShutdown shutdown = new GracefulShutdown(context, transfer, switchover, leader, durability);
+        this.stateMachine =
+                new RoleStateMachine(context, switchover, stepDown, follower, leader, reseeding, durability, shutdown);
+        this.viewBuilder = new RoleViewBuilder(context, switchover, follower, leader, reseeding, durability);
     }
 
     /**
@@ -122,11 +125,13 @@ public final class NodeRole extends Role {
         if (view.readable() && !unconfirmed.isEmpty()) { // The relay does not wait for the role thread.
             return new RoleView(NodeState.STALLED, view.reason(), view.epoch(), view.leader(), false, false, false);
         }
-        // The role thread may be blocked while the history already receives commits that this engine lacks.
-        boolean deposed = view.writable()
-                && (inputs.leadingTerm() != view.epoch()
-                        || dependencies.history().committed().epoch() > view.epoch());
-        return deposed ? DEPOSED : view;
+        return view.writable() && hasEnded(view.epoch()) ? DEPOSED : view;
+    }
+
+    /** The role thread may be blocked while the history already receives commits that this engine lacks. */
+    private boolean hasEnded(long epoch) {
+        return inputs.leadingTerm() != epoch
+                || dependencies.history().committed().epoch() > epoch;
     }
 
     @Override
@@ -144,15 +149,21 @@ public final class NodeRole extends Role {
         return condition;
     }
 
+    /** Returns the replay that goes with the current view, if any. */
+    Optional<Replay> replay() {
+        return replay;
+    }
+
     /** Returns the engine's progress as of the last poll. */
     Progress progress() {
         long seq = dependencies.history().committed().seq(); // The view must still be writable after this read.
-        return view().writable() ? new Progress(seq, 0) : follower.progress();
+        RoleView published = publishedView(); // A fence takes no transaction away from the engine.
+        return published.writable() && !hasEnded(published.epoch()) ? new Progress(seq, 0) : follower.progress();
     }
 
     @Override
     public CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force) {
-        return transfer.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
+        return switchover.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
     }
 
     @Override
@@ -206,7 +217,7 @@ public final class NodeRole extends Role {
      * @return a stage that completes when the node has stopped
      */
     public CompletionStage<Void> stop(Duration patience) {
-        transfer.setStopPatience(patience);
+        switchover.setStopPatience(patience);
         inputs.requestStop();
         return stateMachine.whenStopped();
     }
@@ -253,6 +264,9 @@ public final class NodeRole extends Role {
         boolean running = supervisor.isReady() && !reseeding.isPending();
         idle = running && follower.detectIdle(isFollowing()) && !leader.mustResumeSyncing();
         dependencies.engine().setIdle(idle);
+        if (engineExcused) {
+            follower.excuseSilence();
+        }
         if (running && (!idle || follower.skipPolls().isZero())) {
             // The engine must answer a poll before it can be told to sync again, so commits alone do not suffice then.
             if (leader.isWritable() && !leader.mustResumeSyncing()) {
@@ -263,7 +277,7 @@ public final class NodeRole extends Role {
                     || follower.isHung()
                     || follower.isStalled()
                     || inputs.snapshot().draining() // A successor may have returned.
-                    || !buildView().equals(publisher.view()) // Not every input of the view wakes the role.
+                    || !buildView().equals(publisher.published()) // Not every input of the view wakes the role.
                     || !follower.isReconciled()) { // The awaited condition may be true by now.
                 wake();
             }
@@ -357,7 +371,8 @@ public final class NodeRole extends Role {
     }
 
     private void publish() {
-        condition = transfer.awaited().isEmpty() ? follower.condition() : Optional.of(Condition.AWAITING_SUCCESSOR);
+        condition = switchover.awaited().isEmpty() ? follower.condition() : Optional.of(Condition.AWAITING_SUCCESSOR);
+        replay = follower.isReconciled() ? follower.replay() : Optional.empty();
         publisher.publish(buildView());
     }
 

@@ -39,6 +39,8 @@ final class ReplicaSetLeader {
     private final ReplicaSetProcess process;
     private final ReplicaSetMonitor monitor;
     private final LeadershipTransfer transfer;
+    private final Switchover switchover;
+    private final StepDown stepDown;
     private final BackOff backOff;
     private @Nullable Tenure tenure;
     private boolean maintaining;
@@ -46,11 +48,18 @@ final class ReplicaSetLeader {
     private String problem = "";
 
     ReplicaSetLeader(
-            RoleContext context, ReplicaSetProcess process, ReplicaSetMonitor monitor, LeadershipTransfer transfer) {
+            RoleContext context,
+            ReplicaSetProcess process,
+            ReplicaSetMonitor monitor,
+            LeadershipTransfer transfer,
+            Switchover switchover,
+            StepDown stepDown) {
         this.context = context;
         this.process = process;
         this.monitor = monitor;
         this.transfer = transfer;
+        this.switchover = switchover;
+        this.stepDown = stepDown;
         this.backOff = new BackOff(context.executor(), context.settings().firstBackOff(), MAX_BACK_OFF);
     }
 
@@ -70,7 +79,7 @@ final class ReplicaSetLeader {
                 || inputs.fatalError() != null
                 || (tenure != null && tenure.term() != inputs.leadingTerm());
         if (deposed) {
-            transfer.onLeadershipLost(inputs, "leadership was lost");
+            switchover.onLeadershipLost(inputs, "leadership was lost");
         }
         if (tenure != null && (deposed || hasLostPrimary(tenure))) {
             close();
@@ -82,23 +91,23 @@ final class ReplicaSetLeader {
                 || (current.openedNanos().isPresent()
                         && monitor.hasPolledSince(current.openedNanos().getAsLong())
                         && !monitor.is(MemberState.PRIMARY)
-                        && !transfer.isClosedForWrites());
+                        && !switchover.isClosedForWrites());
     }
 
     /** Takes the next step of a node that leads the log. */
     void advance(RoleInputs.Snapshot inputs) {
         if (!inputs.draining()) {
-            transfer.cancelDrain();
+            switchover.cancelDrain();
         }
-        if (transfer.isActive()) {
-            transfer.advance(isOpen());
+        if (switchover.isActive()) {
+            switchover.advance(isOpen());
         } else if (isOpen()) {
-            if (inputs.draining() && transfer.canTransfer()) {
-                transfer.drain();
+            if (inputs.draining() && transfer.isPossible()) {
+                switchover.drain();
             }
-        } else if (tenure == null && !transfer.isTransferring()) {
+        } else if (tenure == null && !transfer.isPending()) {
             if (!monitor.isConsistent()) {
-                transfer.stepDownWithoutEngine(inputs, "the engine is not ready");
+                stepDown.withoutEngine(inputs, "the engine is not ready");
             } else if (backOff.isDue(context.wake())) {
                 standForElection(inputs.leadingTerm());
             }
@@ -122,14 +131,14 @@ final class ReplicaSetLeader {
         if (failure == null) {
             tenure = new Tenure(
                     attempt.term(), attempt.generation(), attempt.work(), OptionalLong.of(context.nanoTime()));
-            transfer.onPromoted();
+            stepDown.onPromoted();
             onPrimaryKnown();
             return;
         }
         close();
         backOff.recordFailure();
         report("the engine did not become the primary: " + FailureText.of(failure));
-        transfer.stepDownInTurn(context.inputs().snapshot(), "its engine lost the election", backOff.failures() - 1);
+        stepDown.inTurn(context.inputs().snapshot(), "its engine lost the election", backOff.failures() - 1);
     }
 
     /** Forgets earlier failures, because some node's engine has won an election since. */
@@ -140,7 +149,7 @@ final class ReplicaSetLeader {
 
     /** Starts the periodic work of a writable leader, unless it is still running. */
     void maintain() {
-        if (tenure != null && isOpen() && !transfer.isActive() && !maintaining) {
+        if (tenure != null && isOpen() && !switchover.isActive() && !maintaining) {
             maintaining = true;
             context.runBlocking(tenure.work()::maintain, failure -> {
                 maintaining = false;

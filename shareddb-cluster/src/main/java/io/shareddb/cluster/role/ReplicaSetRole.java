@@ -37,7 +37,7 @@ public final class ReplicaSetRole extends Role {
     private final RoleContext context;
     private final StaleReadPolicy staleReadPolicy;
     private final EngineSupervisor supervisor;
-    private final LeadershipTransfer transfer;
+    private final Switchover switchover;
     private final ReplicaSetMonitor monitor;
     private final ReplicaSetFormation formation;
     private final ReplicaSetLeader leader;
@@ -69,12 +69,13 @@ public final class ReplicaSetRole extends Role {
         this.context = new RoleContext(
                 dependencies, settings, executor, inputs, supervisor, new StatusReason(), this::wake, this::publish);
         Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.history());
-        this.transfer = new LeadershipTransfer(
-                dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
+        LeadershipTransfer transfer = new LeadershipTransfer(context, adoption);
+        this.switchover = new Switchover(context, transfer);
+        StepDown stepDown = new StepDown(context, transfer, switchover);
         this.monitor = new ReplicaSetMonitor(context);
         this.formation = new ReplicaSetFormation(context, monitor, formerClusters);
         this.repair = new ReplicaSetRepair(context, process, monitor, markers);
-        this.leader = new ReplicaSetLeader(context, process, monitor, transfer);
+        this.leader = new ReplicaSetLeader(context, process, monitor, transfer, switchover, stepDown);
     }
 
     @Override
@@ -102,6 +103,9 @@ public final class ReplicaSetRole extends Role {
                                 ? ReplicaSetEngine.HEARTBEAT_INTERVAL
                                 : context.settings().pollInterval(),
                         this::poll);
+        if (engineExcused) {
+            monitor.excuseSilence();
+        }
         RoleInputs.Snapshot current = inputs.snapshot();
         if (supervisor.isReady() && current.fatalError() == null) {
             monitor.poll(process.administer());
@@ -138,9 +142,9 @@ public final class ReplicaSetRole extends Role {
     }
 
     private void advanceStop(RoleInputs.Snapshot current) {
-        if (leads(current) && !transfer.isFinished()) {
-            transfer.leave(leader.isOpen());
-            transfer.advance(leader.isOpen());
+        if (leads(current) && !switchover.isFinished()) {
+            switchover.leave(leader.isOpen());
+            switchover.advance(leader.isOpen());
             return;
         }
         leader.close();
@@ -159,13 +163,13 @@ public final class ReplicaSetRole extends Role {
                 reason(current, state),
                 current.leader().isPresent() ? current.term() : 0,
                 current.leader(),
-                leads(current) && leader.isOpen() && !transfer.isClosedForWrites(),
+                leads(current) && leader.isOpen() && !switchover.isClosedForWrites(),
                 monitor.isConsistent() && current.fatalError() == null,
-                transfer.isHoldingClients()));
+                switchover.isHoldingClients()));
     }
 
     private NodeState state(RoleInputs.Snapshot current) {
-        if (current.stopping() && transfer.awaited().isEmpty()) {
+        if (current.stopping() && switchover.awaited().isEmpty()) {
             return lifecycle == Lifecycle.STOPPED ? NodeState.STOPPED : NodeState.DRAINING;
         }
         boolean engineFails = supervisor.failureCount() >= context.settings().failureThreshold()
@@ -196,7 +200,7 @@ public final class ReplicaSetRole extends Role {
                                         ? "waiting for the engine"
                                         : supervisor.failureReason());
             case LEADING, FOLLOWING, STALLED ->
-                transfer.awaited().isEmpty() ? leader.problem() : "switches over when " + transfer.awaited();
+                switchover.awaited().isEmpty() ? leader.problem() : "switches over when " + switchover.awaited();
             case STOPPED -> "";
         };
     }
@@ -246,8 +250,13 @@ public final class ReplicaSetRole extends Role {
     }
 
     @Override
+    public boolean isEngineConnectedTo(NodeId member) {
+        return monitor.isConnectedTo(member);
+    }
+
+    @Override
     public CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force) {
-        return transfer.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
+        return switchover.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
     }
 
     @Override
@@ -293,7 +302,7 @@ public final class ReplicaSetRole extends Role {
 
     /** Shuts down gracefully, like {@link NodeRole#stop}. */
     CompletionStage<Void> stop(Duration patience) {
-        transfer.setStopPatience(patience);
+        switchover.setStopPatience(patience);
         inputs.requestStop();
         return stopped.copy();
     }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  *
  * <p>The pending reseed is recorded on disk before the engine is touched, and stays recorded until the load is
- * complete.
+ * complete. The node then reports the reseed until the engine has applied the transactions that the load lacks.
  */
 final class Reseeding {
     private static final Logger log = LoggerFactory.getLogger(Reseeding.class);
@@ -395,7 +395,7 @@ final class Reseeding {
     private void onFinished(@Nullable Throwable failure) {
         if (failure == null) {
             unconfirmed.clear();
-            savedState.finishReseed();
+            savedState.finishReseed(context.history().committed().seq());
             backOff.reset();
             context.statusReason().clear();
         } else {

@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.role.health.Fence;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.role.RoleView;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 public abstract class Role implements AutoCloseable {
     final RoleInputs inputs = new RoleInputs(this::wake);
     final RolePublisher publisher;
+    volatile boolean engineExcused;
 
     Role(NodeId localId) {
         this.publisher = new RolePublisher(localId.value());
@@ -39,6 +41,21 @@ public abstract class Role implements AutoCloseable {
     /** Returns the current state of the role. */
     public RoleView view() {
         return publisher.view();
+    }
+
+    /** Returns the view that the role thread has published last. It is outdated if that thread or the log hangs. */
+    public RoleView publishedView() {
+        return publisher.published();
+    }
+
+    /** Raises, replaces or lifts the fence, without the role thread. Only one thread may call this method. */
+    public void setFence(Optional<Fence> fence) {
+        publisher.setFence(fence);
+    }
+
+    /** Sets whether the engine's silence has another known cause, such as a hung disk, which no restart can remove. */
+    public void excuseEngine(boolean excused) {
+        engineExcused = excused;
     }
 
     /**
@@ -147,5 +164,13 @@ public abstract class Role implements AutoCloseable {
     /** Returns the description of an engine that follows the log, or empty before its first start. */
     public Optional<EngineInfo> engineInfo() {
         return Optional.empty();
+    }
+
+    /**
+     * Returns whether this node's engine can form a quorum with the engine of {@code member}. Only engines that
+     * replicate by themselves need a connection of their own. Does not block.
+     */
+    public boolean isEngineConnectedTo(NodeId member) {
+        return true;
     }
 }

@@ -39,7 +39,7 @@ enum RoleState {
     RECONCILING,
     /** The engine is being made writable. The step is the next {@link Promotion.Step}. */
     PROMOTING,
-    /** The leader is transferring leadership. The step advances the {@link LeadershipTransfer}. */
+    /** The leader is transferring leadership. The step advances the {@link Switchover}. */
     TRANSFERRING,
     /** The engine accepts writes. The step begins a transfer if the node is drained. */
     LEADING,

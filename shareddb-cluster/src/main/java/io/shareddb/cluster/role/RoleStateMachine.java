@@ -34,7 +34,8 @@ final class RoleStateMachine {
 
     private final RoleContext context;
     private final EngineSupervisor supervisor;
-    private final LeadershipTransfer transfer;
+    private final Switchover switchover;
+    private final StepDown stepDown;
     private final FollowerState follower;
     private final LeaderState leader;
     private final Reseeding reseeding;
@@ -49,7 +50,8 @@ final class RoleStateMachine {
 
     RoleStateMachine(
             RoleContext context,
-            LeadershipTransfer transfer,
+            Switchover switchover,
+            StepDown stepDown,
             FollowerState follower,
             LeaderState leader,
             Reseeding reseeding,
@@ -57,7 +59,8 @@ final class RoleStateMachine {
             GracefulShutdown shutdown) {
         this.context = context;
         this.supervisor = context.supervisor();
-        this.transfer = transfer;
+        this.switchover = switchover;
+        this.stepDown = stepDown;
         this.follower = follower;
         this.leader = leader;
         this.reseeding = reseeding;
@@ -112,16 +115,16 @@ final class RoleStateMachine {
                 yield true;
             }
             case ENGINE_BUSY -> {
-                transfer.stepDownWithoutEngine(inputs, "the engine is not ready");
+                stepDown.withoutEngine(inputs, "the engine is not ready");
                 yield false;
             }
             case RESEEDING_STOPPED_ENGINE -> {
-                transfer.stepDownWithoutEngine(inputs, "the engine is not running");
+                stepDown.withoutEngine(inputs, "the engine is not running");
                 beginReseed(inputs);
                 yield false;
             }
             case ENGINE_DOWN -> {
-                transfer.stepDownWithoutEngine(inputs, "the engine is not running");
+                stepDown.withoutEngine(inputs, "the engine is not running");
                 yield recoverEngine(inputs);
             }
             case ENGINE_HUNG -> {
@@ -247,7 +250,7 @@ final class RoleStateMachine {
             if (!promotion.isDone()) {
                 return RoleState.PROMOTING;
             }
-            return transfer.isActive() ? RoleState.TRANSFERRING : RoleState.LEADING;
+            return switchover.isActive() ? RoleState.TRANSFERRING : RoleState.LEADING;
         }
         if ((follower.isAhead() && !inputs.isLeader()) || follower.isAheadOfAnEarlierEpoch()) {
             return RoleState.DEPOSED_WHILE_AHEAD;
@@ -288,15 +291,12 @@ final class RoleStateMachine {
     }
 
     private void killHungEngine() {
-        log.warn(
-                "{}: the engine has not answered for {}ms; killing it",
-                context.selfId(),
-                context.settings().killTimeout().toMillis());
+        log.warn("{}: {}; killing it", context.selfId(), follower.hangMessage());
         supervisor.kill();
     }
 
     private void reseedRunningEngine(RoleInputs.Snapshot inputs) {
-        transfer.stepDown(inputs, "the engine must be reseeded");
+        stepDown.now(inputs, "the engine must be reseeded");
         beginReseed(inputs);
     }
 

@@ -4,10 +4,12 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.health.AppliedSeq;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState.Replay;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.history.ReadableHistory;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Builds this node's status from its role and its transaction history. Thread-safe and non-blocking. */
@@ -32,6 +34,9 @@ public final class RoleStatus {
         AppliedSeq.Progress progress = role.progress();
         Optional<EngineSummary> summary = role.engineInfo()
                 .map(info -> new EngineSummary(info.product(), info.version(), engine.pid(), info.port()));
+        Optional<Long> replayEnd = role.replay().map(Replay::untilSeq);
+        Optional<Double> percent =
+                snapshots.percent().or(() -> replayEnd.map(end -> Math.min(100, 100.0 * progress.seq() / end)));
         NodeStatus status = new NodeStatus(
                 view.state(),
                 view.reason(),
@@ -45,7 +50,12 @@ public final class RoleStatus {
                 ProcessHandle.current().pid(),
                 summary.orElse(null),
                 null,
-                snapshots.percent().orElse(null));
+                percent.orElse(null));
+        if (replayEnd.isPresent()) {
+            status = status.withCondition(
+                    NodeStatus.Condition.REPLAYING,
+                    String.format(Locale.ROOT, ": %,d of %,d transactions", progress.seq(), replayEnd.get()));
+        }
         Optional<NodeStatus.Condition> condition = role.condition();
         if (condition.isPresent()) {
             status = status.withCondition(condition.get(), "");

@@ -3,16 +3,18 @@ package io.shareddb.cluster.role;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState.Replay;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.RemovedException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link RoleView} from the state of the role's components, without modifying them. Role thread only. */
 final class RoleViewBuilder {
     private final RoleContext context;
-    private final LeadershipTransfer transfer;
+    private final Switchover switchover;
     private final FollowerState follower;
     private final LeaderState leader;
     private final Reseeding reseeding;
@@ -20,13 +22,13 @@ final class RoleViewBuilder {
 
     RoleViewBuilder(
             RoleContext context,
-            LeadershipTransfer transfer,
+            Switchover switchover,
             FollowerState follower,
             LeaderState leader,
             Reseeding reseeding,
             DurabilityPolicy durability) {
         this.context = context;
-        this.transfer = transfer;
+        this.switchover = switchover;
         this.follower = follower;
         this.leader = leader;
         this.reseeding = reseeding;
@@ -46,16 +48,17 @@ final class RoleViewBuilder {
                 && !follower.isAhead()
                 && !follower.isUnconfirmed()
                 && !inputs.isCutOff(context.dependencies().log());
-        boolean writable = isLeader && serving && inputs.fatalError() == null && !transfer.isClosedForWrites();
+        boolean writable = isLeader && serving && inputs.fatalError() == null && !switchover.isClosedForWrites();
         boolean switching = inputs.isLeader()
                 && inputs.fatalError() == null
                 && promotion != null
                 && !stopped
-                && (!promotion.isDone() || transfer.isHoldingClients());
+                && (!promotion.isDone() || switchover.isHoldingClients());
         // A physical replica has no process before it has data, and shuts down for a switchover.
         boolean shutDown = context.physicalReplica().isPresent()
-                && (transfer.isClosedForWrites()
+                && (switchover.isClosedForWrites()
                         || !context.dependencies().engine().isAlive());
+        boolean current = !follower.isUnresponsive() && follower.replay().isEmpty();
         boolean leaves = stopped || (inputs.stopping() && !inputs.isLeader());
         NodeState state = stopped ? NodeState.STOPPED : state(inputs, isLeader && serving);
         String reason = reason(inputs, state, promotion);
@@ -68,12 +71,12 @@ final class RoleViewBuilder {
                 epoch,
                 inputs.leader(),
                 writable,
-                serving && !shutDown && !follower.isUnresponsive() && inputs.fatalError() == null && !leaves,
+                serving && !shutDown && current && inputs.fatalError() == null && !leaves,
                 switching);
     }
 
     private NodeState state(RoleInputs.Snapshot inputs, boolean isLeader) {
-        if (inputs.stopping() && transfer.awaited().isEmpty()) {
+        if (inputs.stopping() && switchover.awaited().isEmpty()) {
             return NodeState.DRAINING;
         }
         if (inputs.fatalError() != null) {
@@ -93,6 +96,10 @@ final class RoleViewBuilder {
                 && context.supervisor().isReady()
                 && !durability.hasUnsyncedData()
                 && !follower.isUnresponsive()) {
+            Optional<Replay> replay = follower.replay();
+            if (replay.isPresent()) {
+                return replay.get().reseed() ? NodeState.RESEEDING : NodeState.STARTING;
+            }
             if (inputs.draining()) {
                 return NodeState.DRAINING;
             }
@@ -128,8 +135,8 @@ final class RoleViewBuilder {
             case FOLLOWING -> promotion == null ? "" : "taking over as leader: " + promotion.nextStep();
             case STALLED -> follower.stallMessage();
             case LEADING -> {
-                if (!transfer.awaited().isEmpty()) {
-                    yield (inputs.stopping() ? "stops" : "switches over") + " when " + transfer.awaited();
+                if (!switchover.awaited().isEmpty()) {
+                    yield (inputs.stopping() ? "stops" : "switches over") + " when " + switchover.awaited();
                 }
                 yield inputs.draining() ? "drained, but no other node can lead" : "";
             }

@@ -55,7 +55,7 @@ final class SuccessorCheck {
 
     private CompletionStage<Boolean> ask(NodeId node) {
         return voters(Optional.of(node))
-                .filter(peer -> Takeover.of(peer) != Takeover.FAILED)
+                .filter(peer -> judge(peer) != Takeover.FAILED && judge(peer) != Takeover.UNREPLICATED)
                 .findFirst()
                 .map(peer -> dependencies
                         .appliedProbe()
@@ -76,15 +76,22 @@ final class SuccessorCheck {
 
     /** Returns whether {@code target}, or any other voter if it is empty, can be expected to catch up. */
     boolean isWorthWaiting(Optional<NodeId> target) {
-        return voters(target).anyMatch(peer -> Takeover.of(peer).isWorthAwaiting());
+        return voters(target).anyMatch(peer -> judge(peer).isWorthAwaiting());
     }
 
     /** Explains why {@code target}, or every other voter if it is empty, did not confirm the last commit. */
     String describe(Optional<NodeId> target) {
         return voters(target)
-                .map(peer -> (Takeover.of(peer) == Takeover.READY ? Takeover.LAGGING : Takeover.of(peer))
+                .map(peer -> (judge(peer) == Takeover.READY ? Takeover.LAGGING : judge(peer))
                         .describe(peer.member().name()))
                 .collect(Collectors.joining(", "));
+    }
+
+    private Takeover judge(PeerStatus peer) {
+        Takeover reported = Takeover.of(peer);
+        return dependencies.log().followersInSync().contains(peer.member().id())
+                ? reported
+                : reported.withoutReplication();
     }
 
     private Stream<PeerStatus> voters(Optional<NodeId> target) {

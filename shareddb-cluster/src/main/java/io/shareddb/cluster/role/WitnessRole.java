@@ -7,6 +7,7 @@ import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.successor.SuccessorSelector;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;

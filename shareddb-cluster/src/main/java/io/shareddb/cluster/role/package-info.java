@@ -29,8 +29,8 @@
  * <p>A leader passes through {@code STEPPING_DOWN} before {@code ENGINE_DOWN} or {@code LOG_FAILED}. An engine that is
  * ahead of the history goes from {@code RECONCILING} directly to {@code ELECTED}.
  *
- * <p>This package uses {@code loop}, {@code health}, {@code reconcile} and {@code tuning}. None of them uses this
- * package.
+ * <p>This package uses {@code loop}, {@code health}, {@code reconcile}, {@code successor} and {@code tuning}. None of
+ * them uses this package.
  */
 @ApiStatus.Internal
 @NullMarked

@@ -61,7 +61,7 @@ public final class StorageManager {
     private final ObservedAges ages;
     private final LongSupplier nanoTime;
     private volatile Optional<String> writeRefusal = Optional.empty();
-    private volatile boolean shouldStepDown;
+    private volatile boolean shouldSwitchOver;
     private volatile long lastFullNanos;
     private int pollCount;
 
@@ -108,11 +108,11 @@ public final class StorageManager {
     }
 
     /**
-     * Returns whether another node should lead, because the local disk is nearly full or failing and a quorum has
-     * healthy disks. Cheap to call.
+     * Returns whether another node should lead, because the local disk is nearly full and a quorum has healthy disks.
+     * Cheap to call.
      */
-    public boolean shouldStepDown() {
-        return shouldStepDown;
+    public boolean shouldSwitchOver() {
+        return shouldSwitchOver;
     }
 
     /**
@@ -146,7 +146,7 @@ public final class StorageManager {
             lastFullNanos = nanoTime.getAsLong();
         }
         writeRefusal = computeWriteRefusal();
-        shouldStepDown = !diskMonitor.level().acceptsWrites() && peersCanAcceptWrites();
+        shouldSwitchOver = diskMonitor.level() == DiskLevel.REFUSE && peersCanAcceptWrites();
     }
 
     /**

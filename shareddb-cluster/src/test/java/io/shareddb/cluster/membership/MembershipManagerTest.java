@@ -418,6 +418,19 @@ class MembershipManagerTest {
     }
 
     @Test
+    void reachableMemberCountsOnlyIfTheLogReplicatesToIt() {
+        log.members = new Members(7, List.of(a.id(), b.id(), c.id(), d.id()), List.of(a.id(), b.id(), c.id()));
+        for (Member member : List.of(b, c, d)) {
+            setReachable(member, NodeState.FOLLOWING);
+            log.matchIndexes.put(member.id(), log.commitIndex);
+        }
+        log.outOfSync.addAll(List.of(c.id(), d.id()));
+        tick(2);
+        assertThat(refusalMessage(manager.remove(b.id(), false))).contains("only 1 of 2 voters");
+        assertThat(log.changes).isEmpty();
+    }
+
+    @Test
     void refusedChangeIsRetried() {
         log.members = new Members(7, List.of(a.id(), b.id(), d.id()), List.of(a.id(), b.id()));
         setReachable(d, NodeState.FOLLOWING);

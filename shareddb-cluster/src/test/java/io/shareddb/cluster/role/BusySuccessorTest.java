@@ -61,6 +61,20 @@ class BusySuccessorTest {
         assertThat(stopped).isCompleted();
     }
 
+    @Test
+    void stoppingLeaderServesUntilTheLogReplicatesToItsSuccessor() {
+        leadWithABusyFollower();
+        node.log.outOfSync.add(RoleFixture.PEER_ID);
+        catchUp();
+        var stopped = node.role.stop(PATIENCE);
+        assertKeepsServingFor(Duration.ofSeconds(15));
+        assertThat(node.role.view().reason()).endsWith("b is not in sync with the leader's log");
+
+        node.log.outOfSync.clear();
+        catchUp();
+        assertThat(stopped).isCompleted();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"timeout", "follower stops", "engine crashes", "capture ends", "election"})
     void stopEndsItsWait(String cause) {

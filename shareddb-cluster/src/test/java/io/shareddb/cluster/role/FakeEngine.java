@@ -17,6 +17,8 @@ import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +62,9 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     boolean applierBlocked;
     final List<ReadEviction> evictions = new ArrayList<>();
     boolean unresponsive;
+    boolean ignoresNewConnections;
+    boolean loginsWaitForLock;
+    boolean refusesNewConnections;
     boolean idle;
     int stateQueries;
     boolean alive;
@@ -128,6 +133,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
             throw new BrokenEngineException("Can't init tc log");
         }
         boolean initialized = empty;
+        ignoresNewConnections = false;
         sessionsLost = false;
         empty = false;
         alive = true;
@@ -136,6 +142,19 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
         followError = Optional.empty();
         exited = new CompletableFuture<>();
         return initialized;
+    }
+
+    @Override
+    public void probeConnection(Runnable onReply) throws IOException {
+        if (loginsWaitForLock) {
+            onReply.run();
+        }
+        if (ignoresNewConnections || loginsWaitForLock) {
+            throw new SocketTimeoutException();
+        }
+        if (refusesNewConnections) {
+            throw new EngineException("Too many connections");
+        }
     }
 
     @Override

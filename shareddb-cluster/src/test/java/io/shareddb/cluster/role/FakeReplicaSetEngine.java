@@ -15,14 +15,18 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.WriteOrder;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** An in-memory member of a replica set. After an empty start, the engine copies data until the test sets its state. */
 final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, ReplicaSetEngine, CaptureSessionFactory {
@@ -33,6 +37,7 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     boolean empty;
     boolean hasDiskSpace = true;
     boolean unresponsive;
+    boolean ignoresNewConnections;
     Optional<EngineException> startFailure = Optional.empty();
     int starts;
     int wipes;
@@ -42,6 +47,7 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     boolean capturing;
     Consumer<Throwable> onCaptureLost = failure -> {};
     List<NodeId> voters = List.of();
+    Set<NodeId> silent = Set.of();
     final List<String> calls = new ArrayList<>();
 
     FakeReplicaSetEngine(FakeHistory history) {
@@ -69,9 +75,17 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
         boolean wasEmpty = empty;
         state = wasEmpty ? MemberState.SYNCING : state;
         empty = false;
+        ignoresNewConnections = false;
         unresponsive = false;
         exited = new CompletableFuture<>();
         return wasEmpty;
+    }
+
+    @Override
+    public void probeConnection(Runnable onReply) throws IOException {
+        if (ignoresNewConnections) {
+            throw new SocketTimeoutException();
+        }
     }
 
     @Override
@@ -117,6 +131,11 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
             throw new EngineException("the engine does not respond");
         }
         return state;
+    }
+
+    @Override
+    public Set<NodeId> findHealthy(List<NodeId> members) {
+        return members.stream().filter(member -> !silent.contains(member)).collect(Collectors.toSet());
     }
 
     @Override

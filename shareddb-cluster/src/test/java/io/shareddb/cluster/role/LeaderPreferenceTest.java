@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.successor.LeaderPreference;
 import io.shareddb.engine.role.NodeState;
 import java.time.Duration;
 import java.util.List;

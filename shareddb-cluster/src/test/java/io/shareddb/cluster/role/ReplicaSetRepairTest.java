@@ -208,6 +208,14 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
     }
 
     @Test
+    void engineThatWaitsForAHungDiskKeepsRunning() {
+        role.excuseEngine(true);
+        engine.unresponsive = true;
+        executor.advance(LONG_TIME);
+        assertThat(engine.starts).isEqualTo(1);
+    }
+
+    @Test
     void failuresOnAFullDiskDeleteNothing() {
         engine.hasDiskSpace = false;
         engine.corrupt();

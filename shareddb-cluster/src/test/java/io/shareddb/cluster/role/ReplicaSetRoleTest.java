@@ -3,6 +3,7 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.FakeLog;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.ReplicaSetEngine.MemberState;
 import io.shareddb.engine.role.NodeState;
@@ -12,6 +13,7 @@ import io.shareddb.log.RemovedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,55 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
                     .isEqualTo(state == MemberState.SECONDARY || state == MemberState.PRIMARY);
             assertThat(role.view().writable()).isFalse();
         }
+    }
+
+    @Test
+    void memberCountsOnlyWhileItsEngineAnswersAndKeepsUp() {
+        NodeId b = new NodeId("b");
+        NodeId c = new NodeId("c");
+        applied(0, "b", "c");
+        engine.silent = Set.of(c);
+        startOperator();
+        assertThat(role.isEngineConnectedTo(b)).isTrue();
+        assertThat(role.isEngineConnectedTo(c)).isFalse();
+
+        engine.silent = Set.of();
+        report(
+                "b",
+                true,
+                new NodeStatus(NodeState.FOLLOWING, "", TERM, null, false, true, 9, 1, 30, 1, null, null, null));
+        executor.advance(Duration.ofSeconds(1));
+        assertThat(role.isEngineConnectedTo(b)).isFalse();
+        assertThat(role.isEngineConnectedTo(c)).isTrue();
+
+        engine.unresponsive = true;
+        executor.advance(Duration.ofSeconds(4));
+        assertThat(role.isEngineConnectedTo(c)).isFalse();
+    }
+
+    @Test
+    void followerWhoseEngineAnswersNoNewConnectionsStopsReadsAndRestartsIt() {
+        engine.ignoresNewConnections = true;
+        executor.advance(Duration.ofSeconds(12));
+        assertThat(role.view().readable()).isFalse();
+        assertThat(engine.starts).isOne();
+
+        executor.advance(Duration.ofSeconds(12));
+        assertThat(engine.starts).isEqualTo(2);
+        assertThat(role.view().readable()).isTrue();
+    }
+
+    @Test
+    void primaryThatAnswersNoNewConnectionsServesUntilItIsRestarted() {
+        elect();
+        engine.ignoresNewConnections = true;
+        executor.advance(Duration.ofSeconds(14));
+        assertLeading();
+        assertThat(log.transfers).isEmpty();
+
+        executor.advance(Duration.ofSeconds(8));
+        assertThat(engine.starts).isEqualTo(2);
+        assertThat(log.transfers).isNotEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState.Replay;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.NodeState;
@@ -89,6 +90,47 @@ class ReseedingTest {
         node.awaitFollowing();
         assertThat(node.engine.calls).containsOnlyOnce("wipe");
         assertThat(readable).containsOnly(false);
+    }
+
+    @Test
+    void reseedLastsUntilTheLogIsReplayedEvenAcrossARestart() {
+        node.addDonor(2);
+        node.start();
+        node.engine.catchesUp = false;
+        assertThat(requestReseed()).isCompleted();
+        assertReplays(NodeState.RESEEDING);
+
+        node.engine.kill();
+        node.newRole();
+        node.start();
+        assertReplays(NodeState.RESEEDING);
+
+        node.engine.catchesUp = true;
+        node.engine.apply();
+        node.awaitFollowing();
+        assertThat(node.role.replay()).isEmpty();
+    }
+
+    @Test
+    void emptyEngineServesNothingUntilTheLogIsReplayed() {
+        node.engine.applied = "";
+        node.engine.empty = true;
+        node.engine.catchesUp = false;
+        node.start();
+        assertReplays(NodeState.STARTING);
+
+        node.engine.catchesUp = true;
+        node.engine.apply();
+        node.awaitFollowing();
+    }
+
+    private void assertReplays(NodeState state) {
+        node.views.clear();
+        node.executor.advance(Duration.ofMinutes(1));
+        assertThat(node.engine.following).isTrue();
+        assertThat(node.role.view().state()).isEqualTo(state);
+        assertThat(node.role.replay()).map(Replay::untilSeq).contains(2L);
+        assertThat(node.views).noneMatch(RoleView::readable);
     }
 
     @Test

@@ -153,7 +153,8 @@ final class RoleFixture {
                 null,
                 null,
                 Set.of(conditions),
-                0);
+                0,
+                null);
         peers.removeIf(peer -> peer.member().name().equals(id));
         peers.add(new PeerStatus(
                 new Member(new NodeId(id), id, "127.0.0.1", 3308, 7072, 8009), true, status, Duration.ZERO, ""));

@@ -238,10 +238,20 @@ final class ClusterSimulation {
     }
 
     private void hang(ModelNode node) {
+        Duration duration = Duration.ofMillis(random.nextInt(15_000));
+        switch (random.nextInt(6)) {
+            case 0, 1 -> node.hangLog(duration);
+            case 2 -> nodes.forEach(each -> each.hangLog(duration));
+            case 3 -> node.hangEngineDisk(duration);
+            default -> hangEngine(node, duration);
+        }
+    }
+
+    private void hangEngine(ModelNode node, Duration duration) {
         trace(node.id() + ": the engine hangs");
         node.engine().hang();
         if (random.nextBoolean()) {
-            after(random.nextInt(15_000), node.engine()::resume);
+            time.after(duration.toNanos(), node.engine()::resume);
         }
     }
 

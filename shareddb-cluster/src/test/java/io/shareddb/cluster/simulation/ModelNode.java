@@ -1,5 +1,6 @@
 package io.shareddb.cluster.simulation;
 
+import io.shareddb.cluster.FakeDiskProbe;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
@@ -10,6 +11,7 @@ import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
@@ -23,6 +25,7 @@ import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.cluster.storage.NodeDisk;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.cluster.storage.StorageManager;
+import io.shareddb.cluster.watchdog.Watchdog;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.role.CaptureSession;
@@ -66,6 +69,11 @@ import org.jspecify.annotations.Nullable;
 final class ModelNode {
     private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration STORAGE_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration LEADER_WAIT = Duration.ofSeconds(3);
+
+    /** The time after which a node with a hung log must serve nothing from its engine. */
+    private static final Duration FENCE_DEADLINE = LEADER_WAIT.plusSeconds(3);
+
     private static final Duration HISTORY_POLL_INTERVAL = Duration.ofMillis(20);
 
     /** The objects that all nodes of a schedule share. */
@@ -283,6 +291,47 @@ final class ModelNode {
         }
     }
 
+    /** Blocks the log thread, as a sync that hangs does, and checks that the node fences itself in time. */
+    void hangLog(Duration duration) {
+        OperatorInstance operator = running;
+        if (operator == null || !operator.logStarted) {
+            return;
+        }
+        environment.trace().accept(localMember.id() + ": the log hangs for " + duration);
+        operator.transport.pause(duration);
+        if (duration.compareTo(FENCE_DEADLINE) > 0) {
+            operator.process.schedule(FENCE_DEADLINE, () -> checkFenced(operator));
+        }
+    }
+
+    private void checkFenced(OperatorInstance operator) {
+        RoleView view = operator.role.view();
+        boolean logEnded = operator.failed || removed || operator.replacement.isRequested();
+        // A leader that has not been replaced may wait longer.
+        boolean current =
+                view.writable() && operator.poller.statuses().stream().noneMatch(PeerStatus::isWritableLeader);
+        environment
+                .ledger()
+                .check(
+                        logEnded || current || !(view.writable() || view.readable()),
+                        () -> localMember.id() + " serves although its log hangs: " + view);
+    }
+
+    /** Blocks the engine and the probe of the disk, while the log keeps running on another disk. */
+    void hangEngineDisk(Duration duration) {
+        OperatorInstance operator = running;
+        if (operator == null) {
+            return;
+        }
+        environment.trace().accept(localMember.id() + ": the engine's disk hangs for " + duration);
+        operator.diskProbe.hung = true;
+        engine.hang();
+        environment.time().after(duration.toNanos(), () -> {
+            operator.diskProbe.hung = false;
+            engine.resume();
+        });
+    }
+
     /** Simulates a power loss of the machine. */
     void losePower(MemoryDisk.Tearing tearing) {
         environment.trace().accept(localMember.id() + ": the machine loses power");
@@ -366,6 +415,8 @@ final class ModelNode {
         private final NodeRole role;
         private final RoleStatus status;
         private final StorageManager storage;
+        private final FakeDiskProbe diskProbe = new FakeDiskProbe();
+        private final Watchdog watchdog;
         private boolean logStarted;
         private boolean failed;
         private boolean stopping;
@@ -448,6 +499,19 @@ final class ModelNode {
                     poller::statuses,
                     environment.directory().resolve(localMember.id().value() + ".ages"),
                     environment.time()::nanos);
+            watchdog = new Watchdog(
+                    new Watchdog.Dependencies(
+                            localMember.id(),
+                            role,
+                            log,
+                            () -> logStarted,
+                            () -> history.committed().seq(),
+                            diskProbe,
+                            poller::statuses,
+                            idleDetector,
+                            environment.time()::nanos),
+                    settings.leaderTimeout(),
+                    LEADER_WAIT);
         }
 
         private RoleSettings settings(long replayLimit) {
@@ -525,6 +589,7 @@ final class ModelNode {
             role.addListener(view -> environment.trace().accept(localMember.id() + " " + view));
             role.start();
             process.schedule(Duration.ZERO, poller::poll);
+            process.scheduleRepeatedly(Watchdog.INTERVAL, watchdog::check);
             process.scheduleRepeatedly(PEER_POLL_INTERVAL, () -> {
                 poller.poll();
                 membership.tick(learner -> true);

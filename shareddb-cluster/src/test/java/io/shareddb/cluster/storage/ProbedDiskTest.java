@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,8 +26,8 @@ class ProbedDiskTest {
     void reportsFailureUntilProbeFileIsWritable() throws Exception {
         Path file = directory.resolve("probe");
         Files.createDirectory(file);
-        try (ProbedDisk disk =
-                new ProbedDisk(List.of(directory.resolve("intact"), file), "disk", new IdleDetector(), () -> {})) {
+        try (ProbedDisk disk = new ProbedDisk(
+                List.of(directory.resolve("intact"), file), "disk", new IdleDetector(), () -> {}, System::nanoTime)) {
             awaitFailure(disk, true);
             assertThat(disk.poll().failure())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("probe"));
@@ -45,9 +47,44 @@ class ProbedDiskTest {
     }
 
     @Test
-    void existingDirectoryReportsNoFailure() throws Exception {
+    void pendingProbeIsSlowThenHungThenFailed() throws Exception {
+        AtomicLong nanos = new AtomicLong();
+        Semaphore started = new Semaphore(0);
+        Semaphore answers = new Semaphore(0);
+        Runnable hang = () -> {
+            started.release();
+            answers.acquireUninterruptibly();
+        };
         try (ProbedDisk disk =
-                new ProbedDisk(List.of(directory.resolve("probe")), "disk", new IdleDetector(), () -> {})) {
+                new ProbedDisk(List.of(directory.resolve("probe")), "disk", new IdleDetector(), hang, nanos::get)) {
+            started.acquire();
+            nanos.set(Duration.ofSeconds(1).toNanos());
+            assertThat(disk.isSlow()).isFalse();
+
+            nanos.set(Duration.ofSeconds(2).toNanos());
+            assertThat(disk.isSlow()).isTrue();
+            assertThat(disk.isHung()).isFalse();
+
+            nanos.set(Duration.ofSeconds(8).toNanos());
+            assertThat(disk.isHung()).isTrue();
+            assertThat(disk.failure()).isEmpty();
+
+            nanos.set(Duration.ofSeconds(21).toNanos());
+            assertThat(disk.failure()).contains("no answer for 21 s");
+
+            answers.release();
+            started.acquire(); // The next probe has begun.
+            assertThat(disk.isSlow()).isFalse();
+            assertThat(disk.failure()).isEmpty();
+        } finally {
+            answers.release();
+        }
+    }
+
+    @Test
+    void existingDirectoryReportsNoFailure() throws Exception {
+        try (ProbedDisk disk = new ProbedDisk(
+                List.of(directory.resolve("probe")), "disk", new IdleDetector(), () -> {}, System::nanoTime)) {
             assertThat(disk.poll().failure()).isEqualTo(Optional.empty());
         }
     }

@@ -248,14 +248,15 @@ class StorageManagerTest {
         assertThat(storage.status().level()).isEqualTo(DiskLevel.FAILED);
         assertThat(storage.writeRefusal()).contains("the disk of db1 cannot be written");
         assertThat(storage.problem()).contains("its disk cannot be written: Input/output error");
-        assertThat(storage.shouldStepDown()).isTrue();
+        assertThat(storage.shouldSwitchOver())
+                .isFalse(); // A switchover would wait for the disk. The watchdog steps down.
         assertThat(history.segments).hasSize(10); // A failed disk is not cleaned up.
 
         failure = Optional.empty();
         storage.poll();
         assertThat(storage.status().level()).isEqualTo(DiskLevel.OK);
         assertThat(storage.writeRefusal()).isEmpty();
-        assertThat(storage.shouldStepDown()).isFalse();
+        assertThat(storage.shouldSwitchOver()).isFalse();
     }
 
     @Test
@@ -267,7 +268,7 @@ class StorageManagerTest {
         freeBytes = GIGABYTE / 2;
         StorageManager storage = storage(4, Duration.ofDays(9));
         storage.poll();
-        assertThat(storage.shouldStepDown()).isFalse();
+        assertThat(storage.shouldSwitchOver()).isFalse();
     }
 
     @Test
@@ -307,11 +308,11 @@ class StorageManagerTest {
 
         freeBytes = GIGABYTE / 2;
         storage.poll();
-        assertThat(storage.shouldStepDown()).isTrue();
+        assertThat(storage.shouldSwitchOver()).isTrue();
 
         peers.set(2, peer("db2", true, full));
         storage.poll();
-        assertThat(storage.shouldStepDown()).isFalse();
+        assertThat(storage.shouldSwitchOver()).isFalse();
     }
 
     @Test
@@ -323,18 +324,18 @@ class StorageManagerTest {
         peers.add(peer("db3", true, healthy));
         StorageManager storage = storage(50, Duration.ofDays(9));
         storage.poll();
-        assertThat(storage.shouldStepDown()).isFalse();
+        assertThat(storage.shouldSwitchOver()).isFalse();
         assertThat(storage.problem()).isEmpty();
 
         freeBytes = GIGABYTE / 2;
         storage.poll();
-        assertThat(storage.shouldStepDown()).isTrue();
+        assertThat(storage.shouldSwitchOver()).isTrue();
         assertThat(storage.problem())
                 .contains("its disk is nearly full: 500 MB of 200000 MB free (DISK_REFUSE=1000 MB)");
 
         freeBytes = 100 * GIGABYTE;
         storage.poll();
-        assertThat(storage.shouldStepDown()).isFalse();
+        assertThat(storage.shouldSwitchOver()).isFalse();
         assertThat(storage.wasRecentlyFull())
                 .as("the disk was full a moment ago")
                 .isTrue();
@@ -345,11 +346,11 @@ class StorageManagerTest {
 
         peers.set(1, peer("db3", true, full)); // The other two nodes have no quorum without this one.
         storage.poll();
-        assertThat(storage.shouldStepDown()).isFalse();
+        assertThat(storage.shouldSwitchOver()).isFalse();
 
         peers.set(1, peer("db3", false, healthy));
         storage.poll();
-        assertThat(storage.shouldStepDown()).isFalse();
+        assertThat(storage.shouldSwitchOver()).isFalse();
     }
 
     @Test

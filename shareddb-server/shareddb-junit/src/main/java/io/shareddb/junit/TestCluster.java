@@ -273,10 +273,11 @@ public final class TestCluster implements AutoCloseable {
         return leaders == 1 && (!requireInSync || (seqs.size() == 1 && enginesAreInSync() && peersAgree()));
     }
 
-    /** Returns whether all nodes know that their peers serve. A switchover or a self-check relies on that knowledge. */
+    /** Returns whether all nodes know that their peers serve and are in sync, which switchovers rely on. */
     private boolean peersAgree() {
         List<String> names = runningNodes().stream().map(TestNode::name).toList();
-        return runningNodes().stream().allMatch(node -> node.knownNames(TestCluster::isLeadingOrFollowing)
+        return runningNodes().stream().allMatch(node -> node.knownNames(peer ->
+                        isLeadingOrFollowing(peer) && peer.path("inSync").asBoolean(true))
                 .containsAll(names));
     }
 

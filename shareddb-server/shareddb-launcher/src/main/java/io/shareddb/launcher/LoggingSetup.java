@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
@@ -14,6 +15,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +32,20 @@ final class LoggingSetup {
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
     }
 
+    /** Makes each thread write its own messages. */
     static void apply(LoggingConfig config) {
+        apply(config, UnaryOperator.identity());
+    }
+
+    /**
+     * Makes a background thread write the messages, so that a hung disk or a full pipe stops no thread of a node. The
+     * caller must {@link #close} the logging.
+     */
+    static void applyInBackground(LoggingConfig config) {
+        apply(config, BackgroundAppender::around);
+    }
+
+    private static void apply(LoggingConfig config, UnaryOperator<Appender<ILoggingEvent>> wrapper) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         Encoder<ILoggingEvent> encoder = config.json() ? jsonEncoder() : textEncoder();
@@ -43,7 +58,7 @@ final class LoggingSetup {
         appender.start();
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
-        root.addAppender(appender);
+        root.addAppender(wrapper.apply(appender));
         // Callers already report broken engine connections. The pool would log each one again, with a stack trace.
         context.getLogger("com.zaxxer.hikari.pool.ProxyConnection").setLevel(Level.ERROR);
         setLevel(config);

@@ -77,7 +77,15 @@ final class ServerCommand implements Callable<Integer> {
         shortenDnsCache();
         LoggingSetup.suppressDebugMessages();
         NodeConfig given = readConfig(options);
-        LoggingSetup.apply(given.logging());
+        LoggingSetup.applyInBackground(given.logging());
+        try {
+            return serve(given, options, stopWithInput);
+        } finally {
+            LoggingSetup.close(); // An error message must be the end of the output.
+        }
+    }
+
+    private int serve(NodeConfig given, Map<Setting, String> options, boolean stopWithInput) {
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
         NodeConfig config = withDetectedSettings(given, options, log);
         CompletableFuture<Void> stopRequested = new CompletableFuture<>();

@@ -137,8 +137,8 @@ public final class EngineHealthMonitor {
         }
     }
 
-    private void resetSilence() {
-        unanswered = false;
+    /** Restarts the measurement of the engine's silence. */
+    public void resetSilence() {
         unansweredNanos = 0;
         inactiveNanos = 0;
     }
@@ -160,6 +160,7 @@ public final class EngineHealthMonitor {
     public void reset() {
         onFollowStarted();
         pollInFlight = false;
+        unanswered = false;
         resetSilence();
         skipping = false;
         appliedSeq = new AppliedSeq(history);
@@ -235,6 +236,7 @@ public final class EngineHealthMonitor {
                     if (result == null) {
                         log.debug("cannot query the engine's state: {}", String.valueOf(failure));
                     } else {
+                        unanswered = false;
                         resetSilence();
                         stalled = false;
                         if (following) {

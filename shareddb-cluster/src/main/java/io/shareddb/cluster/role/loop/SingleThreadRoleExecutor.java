@@ -35,7 +35,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
         roleThread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         roleThread.setRemoveOnCancelPolicy(true);
         jobThreads = new ThreadPoolExecutor(
-                0, 4, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.factory(name + "-role-job"));
+                0, 5, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.factory(name + "-role-job"));
     }
 
     @Override

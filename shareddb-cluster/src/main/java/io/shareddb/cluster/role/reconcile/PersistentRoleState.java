@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role.reconcile;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.shareddb.cluster.member.StateStore;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,20 @@ public final class PersistentRoleState {
             @Nullable String verified,
             @Nullable String unsyncedBoot,
             @Nullable String ahead,
-            @Nullable Long haltedAfter) {
-        static final Document EMPTY = new Document(null, null, null, null, null);
+            @Nullable Long haltedAfter,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Replay replay) {
+        static final Document EMPTY = new Document(null, null, null, null, null, null);
     }
+
+    /**
+     * The part of the history that a new or reseeded engine must apply before it has the cluster's data.
+     *
+     * @param untilSeq the last transaction that was committed when the engine was ready to apply
+     * @param reseed whether the replay completes a reseed
+     */
+    public record Replay(long untilSeq, boolean reseed) {}
 
     private final StateStore store;
     private Document document;
@@ -41,11 +53,27 @@ public final class PersistentRoleState {
     }
 
     public void startReseed(String reason) {
-        save(new Document(reason, null, null, null, null));
+        save(new Document(reason, null, null, null, null, null));
     }
 
-    public void finishReseed() {
-        save(Document.EMPTY);
+    /** Records that the engine is loaded, and has yet to apply the history up to {@code committedSeq}. */
+    public void finishReseed(long committedSeq) {
+        save(new Document(null, null, null, null, null, new Replay(committedSeq, true)));
+    }
+
+    /** Returns the replay that the engine has not completed, or null. */
+    public @Nullable Replay replay() {
+        return document.replay();
+    }
+
+    public void setReplay(@Nullable Replay replay) {
+        save(new Document(
+                document.reseed(),
+                document.verified(),
+                document.unsyncedBoot(),
+                document.ahead(),
+                document.haltedAfter(),
+                replay));
     }
 
     public void markVerified(String lastLocalTransaction) {
@@ -54,7 +82,8 @@ public final class PersistentRoleState {
                 lastLocalTransaction,
                 document.unsyncedBoot(),
                 document.ahead(),
-                document.haltedAfter()));
+                document.haltedAfter(),
+                document.replay()));
     }
 
     /**
@@ -66,7 +95,12 @@ public final class PersistentRoleState {
 
     public void setLastAheadTransaction(@Nullable String last) {
         save(new Document(
-                document.reseed(), document.verified(), document.unsyncedBoot(), last, document.haltedAfter()));
+                document.reseed(),
+                document.verified(),
+                document.unsyncedBoot(),
+                last,
+                document.haltedAfter(),
+                document.replay()));
     }
 
     /**
@@ -78,11 +112,23 @@ public final class PersistentRoleState {
     }
 
     public void markUnsynced(String bootId) {
-        save(new Document(document.reseed(), document.verified(), bootId, document.ahead(), document.haltedAfter()));
+        save(new Document(
+                document.reseed(),
+                document.verified(),
+                bootId,
+                document.ahead(),
+                document.haltedAfter(),
+                document.replay()));
     }
 
     public void markSynced() {
-        save(new Document(document.reseed(), document.verified(), null, document.ahead(), document.haltedAfter()));
+        save(new Document(
+                document.reseed(),
+                document.verified(),
+                null,
+                document.ahead(),
+                document.haltedAfter(),
+                document.replay()));
     }
 
     /** Returns the engine's last transaction while its applier is left stopped after repeated failures, or null. */
@@ -91,7 +137,13 @@ public final class PersistentRoleState {
     }
 
     public void setHaltedAfter(@Nullable Long seq) {
-        save(new Document(document.reseed(), document.verified(), document.unsyncedBoot(), document.ahead(), seq));
+        save(new Document(
+                document.reseed(),
+                document.verified(),
+                document.unsyncedBoot(),
+                document.ahead(),
+                seq,
+                document.replay()));
     }
 
     private void save(Document next) {

@@ -110,7 +110,7 @@ public final class UnconfirmedTables {
     }
 
     private static boolean hasNoBetterCopy(NodeStatus peer, boolean precedes) {
-        return peer.state() == NodeState.RESEEDING
+        return (peer.state() == NodeState.RESEEDING && !peer.conditions().contains(Condition.REPLAYING))
                 || (peer.conditions().contains(Condition.HALTED) && !peer.readable())
                 || (peer.conditions().contains(Condition.UNCONFIRMED) && !precedes);
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mysql.cj.jdbc.JdbcConnection;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.AdminPoolFactory;
@@ -11,6 +13,7 @@ import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.Tags;
 import java.sql.Connection;
 import java.time.Duration;
@@ -21,6 +24,17 @@ import org.junit.jupiter.api.Test;
 @SharedDbTest(nodes = 1)
 @Tag(Tags.CI)
 class AdministrationPoolIT {
+    @Test
+    void reservedPoolConnectsBeforeItIsUsed(TestCluster cluster) throws Exception {
+        Credentials account = new Credentials(cluster.user(), cluster.password());
+        try (DataSourceFactory.Connections pool =
+                new AdminPoolFactory().reserve("127.0.0.1", cluster.leader().enginePort(), account)) {
+            HikariPoolMXBean state =
+                    pool.dataSource().unwrap(HikariDataSource.class).getHikariPoolMXBean();
+            Poll.until("the pool is full", Duration.ofMinutes(1), () -> state.getIdleConnections() == 8);
+        }
+    }
+
     @Test
     void closingThePoolFailsSessionsOnlyWithEngineException(TestCluster cluster) throws Exception {
         int port = cluster.leader().enginePort();

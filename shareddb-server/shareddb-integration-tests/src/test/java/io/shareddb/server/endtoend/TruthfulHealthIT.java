@@ -9,10 +9,14 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.log.io.Folders;
+import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
+import java.io.RandomAccessFile;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -86,6 +90,31 @@ class TruthfulHealthIT {
         Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
         cluster.awaitHealthy();
         cluster.leader().execute("INSERT INTO " + table + " VALUES (2)");
+    }
+
+    /** Opening a named pipe blocks until it has a reader, so the probe sees what it would see on a frozen disk. */
+    @Test
+    @ExpectedLog("the disk of .* cannot be written") // The pipe cannot be synced once it has a reader.
+    void leaderWhoseDiskHangsStepsDownAndForwardsItsClients() throws Exception {
+        TestNode leader = cluster.leader();
+        Path probe = Layout.of(leader).diskProbes().get(0);
+        Path pipe = probe.resolveSibling("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        Files.move(pipe, probe, StandardCopyOption.ATOMIC_MOVE);
+        try {
+            leader.await("is fenced", status -> status.path("reason").asText().contains("its disk does not respond"));
+            assertThat(leader.httpStatus("/primary")).isEqualTo(503);
+            assertThat(leader.httpStatus("/readyz")).isEqualTo(503);
+
+            assertThat(cluster.leader()).isNotSameAs(leader);
+            leader.execute("INSERT INTO " + table + " VALUES (1)", "SELECT * FROM " + table);
+        } finally {
+            RandomAccessFile reader = new RandomAccessFile(probe.toFile(), "rw");
+            Files.delete(probe);
+            reader.close();
+        }
+        cluster.awaitHealthy();
     }
 
     @Test

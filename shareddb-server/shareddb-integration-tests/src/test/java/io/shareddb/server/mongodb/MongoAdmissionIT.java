@@ -12,10 +12,15 @@ import com.mongodb.client.MongoDatabase;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.MongoEngines;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +56,31 @@ class MongoAdmissionIT {
             assertThat(cluster.leader().send("GET", "/v1/tokens", "").statusCode())
                     .isEqualTo(200);
             assertThat(silent.isClosedByNode()).isTrue();
+        }
+    }
+
+    @Test
+    void operatorIsExemptFromTheConnectionLimitOfTheEngine() throws Exception {
+        List<Socket> clients = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .set(Setting.ENGINE_FAMILY, "mongodb")
+                .set(Setting.ENGINE_OPTIONS, "--maxConns=20")
+                .start()) {
+            TestNode node = cluster.leader();
+            for (int i = 0; i <= 20; i++) {
+                clients.add(new Socket("127.0.0.1", node.enginePort(), InetAddress.getByName("127.0.0.2"), 0));
+            }
+            clients.get(20).setSoTimeout(30_000);
+            assertThat(clients.get(20).getInputStream().read()).isNegative();
+
+            try (MongoClient operator = MongoEngines.connect(node.directory(), node.enginePort())) {
+                assertThat(operator.listDatabaseNames()).contains("admin");
+            }
+        } finally {
+            for (Socket client : clients) {
+                client.close();
+            }
         }
     }
 

@@ -3,10 +3,13 @@ package io.shareddb.server.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
 import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.RowWriters;
 import io.shareddb.testing.Tags;
@@ -72,6 +75,38 @@ class PostgresFailoverIT {
 
         notes.assertEverywhere("after");
         assertThat(Amcheck.findCorruption(cluster)).isEmpty();
+    }
+
+    @Test
+    void leaderWhosePostmasterHangsIsReplacedAndRestarted() throws Exception {
+        TestNode leader = cluster.leader();
+        long postmaster = leader.enginePid();
+
+        Processes.suspend(postmaster);
+        Poll.until("the engine is killed", Notes.TIMEOUT, () -> !Processes.isAlive(postmaster));
+        cluster.awaitHealthy();
+
+        assertThat(cluster.leader()).isNotSameAs(leader);
+        notes.add(leader, "after");
+        notes.assertEverywhere("after");
+    }
+
+    @Test
+    void lockThatBlocksAllLoginsCausesNoRestart() throws Exception {
+        TestNode leader = cluster.leader();
+        long postmaster = leader.enginePid();
+        try (Connection locker = leader.connectSuperuser(notes.database())) {
+            Sql.execute(locker, "BEGIN", "LOCK pg_authid, pg_database");
+            // The role lookups of these logins occupy the operator's pool for longer than the failover timeout.
+            for (int i = 0; i < 3; i++) {
+                assertThatThrownBy(() -> leader.connect(notes.database(), "&loginTimeout=4"))
+                        .isInstanceOf(SQLException.class);
+            }
+            Sql.execute(locker, "COMMIT");
+        }
+
+        assertThat(cluster.leader()).isSameAs(leader);
+        assertThat(leader.enginePid()).isEqualTo(postmaster);
     }
 
     @Test

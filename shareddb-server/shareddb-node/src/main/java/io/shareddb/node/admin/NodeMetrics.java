@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
+import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
@@ -53,7 +54,7 @@ public final class NodeMetrics implements AutoCloseable {
      * The sources of the metric values.
      *
      * @param status the node's status
-     * @param nodes all members, including this node
+     * @param cluster the cluster as this node sees it
      * @param sessions the current number of client sessions
      * @param proxy the proxy's counters
      * @param engine provides the engine's metrics
@@ -61,7 +62,7 @@ public final class NodeMetrics implements AutoCloseable {
      */
     public record Sources(
             Supplier<NodeStatus> status,
-            Supplier<List<NodeView>> nodes,
+            Supplier<ClusterView> cluster,
             Supplier<Integer> sessions,
             ProxyMetrics proxy,
             EngineMonitor engine,
@@ -69,7 +70,11 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** The values of one scrape, shared by several metrics. */
     private record ScrapeValues(
-            NodeStatus status, List<NodeView> nodes, Map<String, Long> pins, Map<EngineMetric, Double> engine) {}
+            NodeStatus status, ClusterView cluster, Map<String, Long> pins, Map<EngineMetric, Double> engine) {
+        List<NodeView> nodes() {
+            return cluster.nodes();
+        }
+    }
 
     /**
      * Registers all metrics.
@@ -97,7 +102,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     private ScrapeValues takeSample(Map<EngineMetric, Double> engine) {
         return new ScrapeValues(
-                sources.status().get(), sources.nodes().get(), sources.proxy().pinCounts(), engine);
+                sources.status().get(), sources.cluster().get(), sources.proxy().pinCounts(), engine);
     }
 
     /** Returns the metrics in the Prometheus text format. Blocks briefly for the engine's status. */
@@ -170,6 +175,19 @@ public final class NodeMetrics implements AutoCloseable {
                 "Nodes that this node can reach, including itself",
                 "",
                 sample -> sample.nodes().stream().filter(NodeView::reachable).count());
+        gauge("voters", "Voters in the cluster", "", sample -> sample.cluster()
+                .quorum()
+                .voters());
+        gauge(
+                "voters.alive",
+                "Voters that work and, if there is a leader, are in sync with it",
+                "",
+                sample -> sample.cluster().quorum().alive());
+        gauge(
+                "voters.can.fail",
+                "Voters, including the leader, that can fail without an outage",
+                "",
+                sample -> sample.cluster().quorum().canLose());
         for (Takeover takeover : Takeover.values()) {
             gauge(
                     "successors",

@@ -79,12 +79,7 @@ final class NodeActivity implements AutoCloseable {
         if (metrics == null) {
             metrics = new NodeMetrics(
                     new NodeMetrics.Sources(
-                            service::status,
-                            () -> monitor.view().nodes(),
-                            proxy::clientCount,
-                            proxy.metrics(),
-                            engine,
-                            archive),
+                            service::status, monitor::view, proxy::clientCount, proxy.metrics(), engine, archive),
                     new DurationMetrics(timings, proxy.statistics()));
         }
         return metrics;

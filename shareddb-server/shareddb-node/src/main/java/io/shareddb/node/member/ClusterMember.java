@@ -21,7 +21,6 @@ import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
-import io.shareddb.cluster.role.LeaderPreference;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.cluster.role.ReplicaSetRole;
 import io.shareddb.cluster.role.Role;
@@ -32,9 +31,11 @@ import io.shareddb.cluster.role.StaleReadPolicy;
 import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.cluster.role.WitnessRole;
 import io.shareddb.cluster.role.loop.SingleThreadRoleExecutor;
+import io.shareddb.cluster.role.successor.LeaderPreference;
 import io.shareddb.cluster.role.tuning.FlowControl;
 import io.shareddb.cluster.storage.ProbedDisk;
 import io.shareddb.cluster.storage.StorageManager;
+import io.shareddb.cluster.watchdog.Watchdog;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
@@ -122,7 +123,7 @@ public final class ClusterMember implements AutoCloseable {
     /** Below this retention size, the log uses smaller segments and takes snapshots more often. */
     private static final long SMALL_RETENTION_BYTES = 1_000_000_000;
 
-    private static final Duration STEP_DOWN_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration SWITCHOVER_INTERVAL = Duration.ofSeconds(10);
     private static final Duration FAILURE_DELAY = Duration.ofSeconds(30);
     private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration STORAGE_POLL_INTERVAL = Duration.ofSeconds(1);
@@ -143,7 +144,8 @@ public final class ClusterMember implements AutoCloseable {
     private final Role role;
     private final Supplier<NodeStatus> status;
     private final LogReplacement replacement;
-    private long lastStepDownNanos = System.nanoTime() - STEP_DOWN_INTERVAL.toNanos(); // Confined to the poll thread.
+    private long lastSwitchoverNanos =
+            System.nanoTime() - SWITCHOVER_INTERVAL.toNanos(); // Confined to the poll thread.
     private final int leaderPriority;
     private final LeaderPreference preference; // Confined to the poll thread.
     private final NodeId localId;
@@ -159,6 +161,8 @@ public final class ClusterMember implements AutoCloseable {
     private final StorageManager storage;
     private final ScheduledExecutorService storageThread;
     private final ProbedDisk disk;
+    private final Watchdog watchdog;
+    private final ScheduledExecutorService watchdogThread;
     private final FileIdentity logLock;
     private final IdleDetector idleDetector;
 
@@ -217,7 +221,7 @@ public final class ClusterMember implements AutoCloseable {
         Supplier<List<PeerStatus>> accepting = () -> peers().stream()
                 .filter(peer -> poller.isAcceptedBy(peer.member().id()))
                 .toList();
-        replacement = new LogReplacement(local, accepting, peers::remove, this::stepDown, onFailure::accept);
+        replacement = new LogReplacement(local, accepting, peers::remove, this::forceSwitchover, onFailure::accept);
         retiredLog = new RetiredLog(layout);
         LeadershipForwarder leadership = new LeadershipForwarder(local, replacement, onFailure);
         DurableFiles.createDirectories(layout.history());
@@ -301,10 +305,28 @@ public final class ClusterMember implements AutoCloseable {
         disk = opened.register(
                 "disk",
                 new ProbedDisk(
-                        layout.diskProbes(), config.nodeName() + "-disk", idleDetector, () -> checkFiles(layout)));
+                        layout.diskProbes(),
+                        config.nodeName() + "-disk",
+                        idleDetector,
+                        () -> checkFiles(layout),
+                        System::nanoTime));
         Path ages = layout.history().resolve("ages.json");
         storage = new StorageManager(
                 config.nodeName(), disk, config.storage(), retention, status, poller::statuses, ages, System::nanoTime);
+        watchdog = new Watchdog(
+                new Watchdog.Dependencies(
+                        id,
+                        role,
+                        log,
+                        this::isLogStarted,
+                        () -> history.committed().seq(),
+                        disk,
+                        poller::statuses,
+                        idleDetector,
+                        System::nanoTime),
+                config.cluster().leaderTimeout(),
+                config.access().leaderWait());
+        watchdogThread = newDaemonScheduler(config.nodeName() + "-watchdog");
     }
 
     private Optional<NodeHistory> openHistory(NodeConfig config, NodeLayout layout, Optional<ChangeDecoder> decoder)
@@ -498,6 +520,8 @@ public final class ClusterMember implements AutoCloseable {
                 pollThread, idleDetector, PEER_POLL_INTERVAL, "update the membership", this::maintainMembership);
         role.start();
         RepeatedTask.schedule(
+                watchdogThread, idleDetector, Watchdog.INTERVAL, "check this node's progress", watchdog::check);
+        RepeatedTask.schedule(
                 storageThread,
                 idleDetector,
                 STORAGE_POLL_INTERVAL,
@@ -523,8 +547,8 @@ public final class ClusterMember implements AutoCloseable {
     private void maintainMembership() throws IOException {
         membershipManager.tick(recordVoters());
         replacement.tick();
-        if (storage.shouldStepDown() || (storage.wasRecentlyFull() && retention.isEngineStuck())) {
-            stepDown();
+        if (storage.shouldSwitchOver() || (storage.wasRecentlyFull() && retention.isEngineStuck())) {
+            forceSwitchover();
         }
         returnToPreferredLeader();
         deleteRetiredLog();
@@ -566,7 +590,11 @@ public final class ClusterMember implements AutoCloseable {
         // A voter that has restarted as a replica can win an election, and then yields to any full node.
         boolean replica = member(localId).orElseThrow().kind() == NodeKind.REPLICA;
         NodeStatus self = roleStatus().withLeaderPriority(replica ? -1 : leaderPriority);
-        preference.poll(System.nanoTime(), leading, self, peers()).ifPresent(node -> {
+        Set<NodeId> inSync = log.followersInSync();
+        List<PeerStatus> followers = peers().stream()
+                .filter(peer -> inSync.contains(peer.member().id()))
+                .toList();
+        preference.poll(System.nanoTime(), leading, self, followers).ifPresent(node -> {
             logger.info("{} switches over to {}, which has an older engine or a higher LEADER_PRIORITY", localId, node);
             role.transferLeadership(Optional.of(node), false);
         });
@@ -590,13 +618,13 @@ public final class ClusterMember implements AutoCloseable {
      * full. Attempts are rate-limited, because there may be no eligible successor. Running statements are aborted,
      * because their commits may be blocked by the full disk.
      */
-    private void stepDown() {
+    private void forceSwitchover() {
         long now = System.nanoTime();
-        if (role.view().writable() && now - lastStepDownNanos > STEP_DOWN_INTERVAL.toNanos()) {
-            lastStepDownNanos = now;
+        if (role.view().writable() && now - lastSwitchoverNanos > SWITCHOVER_INTERVAL.toNanos()) {
+            lastSwitchoverNanos = now;
             role.transferLeadership(Optional.empty(), true)
                     .whenComplete(
-                            (leader, failure) -> logger.debug("{} tried to step down: failure={}", localId, failure));
+                            (leader, failure) -> logger.debug("{} tried to switch over: failure={}", localId, failure));
         }
     }
 
@@ -752,8 +780,12 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the node's status, including its disk. Does not block. */
     public NodeStatus status() {
         NodeStatus current = roleStatus().withDisk(storage.status()).withLeaderPriority(leaderPriority);
+        current = current.withLinks(NodeStatus.Links.of(peers(), log.followersInSync(), role::isEngineConnectedTo));
         if (!logStarted) {
             current = current.withCondition(NodeStatus.Condition.NOT_VOTING, "");
+        }
+        if (disk.isSlow()) {
+            current = current.withCondition(NodeStatus.Condition.DISK_SLOW, "");
         }
         String warning = current.writable() ? engine.map(EngineProcess::warning).orElse("") : "";
         current = current.withWarning(warning).withWarning(poller.warning());
@@ -864,6 +896,7 @@ public final class ClusterMember implements AutoCloseable {
     @Override
     public void close() {
         role.close();
+        watchdogThread.shutdownNow();
         poller.close();
         pollThread.shutdownNow();
         storageThread.shutdownNow();

@@ -492,6 +492,8 @@ public final class NodeRuntime implements AutoCloseable {
             listenIfServing(current.state(), current.readable());
             if (current.readable()) {
                 current = initialData.addCondition(current);
+            }
+            if (current.readable() || current.writable()) {
                 Optional<String> refusal = loginProbe.problem(view::runningEngine);
                 if (refusal.isPresent()) {
                     current = current.withCondition(Condition.LOGINS_FAIL, ": " + refusal.get());

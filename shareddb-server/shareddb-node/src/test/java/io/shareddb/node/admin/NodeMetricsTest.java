@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.shareddb.api.admin.monitor.ClusterView;
+import io.shareddb.api.admin.monitor.Health;
+import io.shareddb.api.admin.monitor.Quorum;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.proxy.mysql.sql.StateKind;
@@ -29,6 +32,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
+    private static final ClusterView CLUSTER = new ClusterView(
+            "shop",
+            null,
+            "1.0",
+            "3",
+            null,
+            null,
+            "node1",
+            "12",
+            new Quorum(3, 2, 2, 0),
+            new Health("warn", "", ""),
+            null,
+            null,
+            List.of(),
+            0);
+
     private static final Path DEPLOY = Path.of("..", "..", "docs", "deploy");
     private static final Path REFERENCE = Path.of("..", "..", "docs", "reference", "metrics.md");
     private static final String REFERENCE_INTRODUCTION = """
@@ -56,7 +75,7 @@ class NodeMetricsTest {
     private final NodeMetrics metrics = new NodeMetrics(
             new NodeMetrics.Sources(
                     () -> NodeStatus.withoutEngine(NodeState.LEADING, "", 3, null, 12),
-                    List::of,
+                    () -> CLUSTER,
                     () -> 7,
                     proxy,
                     engine,

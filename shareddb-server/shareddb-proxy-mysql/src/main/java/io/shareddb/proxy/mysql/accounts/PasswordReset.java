@@ -25,7 +25,7 @@ public final class PasswordReset {
         EngineAccess access = engine.access();
         // Open a new connection, because only new connections write with the server ID of the current epoch.
         try (DataSourceFactory.Connections newConnections =
-                        new AdminPoolFactory().open(access.host(), access.port(), access.account());
+                        new AdminPoolFactory().open(access.host(), access.operatorPort(), access.account());
                 AdminSession session = AdminSession.open(newConnections.dataSource())) {
             return apply(session, user, host, password);
         }

@@ -10,6 +10,7 @@ import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.engine.mysql.hazard.HazardCheck;
 import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.proxy.CommittedHistory;
@@ -123,8 +124,14 @@ final class HostedClusterAccess implements ClusterAccess {
         return host.oldestVersion();
     }
 
-    /** Returns the source of this node's database accounts, or empty if the engine is not running. */
+    /**
+     * Returns the source of this node's database accounts. The result is empty if the engine is not running, or if this
+     * node has failed while another one leads, because it then does not learn of changed accounts.
+     */
     Optional<EngineAccounts.Source> accounts() {
+        if (host.role().state() == NodeState.FAILED && host.leaderAddress().isPresent()) {
+            return Optional.empty();
+        }
         return withEngine((engine, access) -> new EngineAccounts.Source(
                 access.administration(),
                 engine.flavor().accounts(),

@@ -3,6 +3,9 @@ package io.shareddb.proxy.mysql.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.FakeHost;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.AddressAllowList;
@@ -64,6 +67,24 @@ class RefusedLoginTest {
             assertThat(errorCode(proxy.port(), "other")).isEqualTo(1045);
             assertThat(lookups).containsExactly("other");
         }
+    }
+
+    @Test
+    void fencedNodeDoesNotReadTheOutdatedAccountsOfItsEngine() {
+        FakeHost fenced = new FakeHost() {
+            @Override
+            public RoleView role() {
+                return new RoleView(NodeState.FAILED, "its disk does not respond", epoch, leader, false, false, false);
+            }
+
+            @Override
+            public Optional<EngineProcess> runningEngine() {
+                throw new AssertionError("the local engine was consulted");
+            }
+        };
+        fenced.follow();
+
+        assertThat(new HostedClusterAccess(fenced).accounts()).isEmpty();
     }
 
     @ParameterizedTest

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.successor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.successor;
 
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.successor;
 
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the nodes that should lead instead of this node. Stateless. */
-final class SuccessorSelector {
+public final class SuccessorSelector {
     private SuccessorSelector() {}
 
     /**
@@ -29,7 +29,7 @@ final class SuccessorSelector {
      *
      * <p>If a following voter has an engine of an older series, voters with a newer series are excluded.
      */
-    static List<NodeId> candidates(NodeId selfId, LogState log, List<PeerStatus> peers) {
+    public static List<NodeId> candidates(NodeId selfId, LogState log, List<PeerStatus> peers) {
         Map<NodeId, Integer> ranks = new HashMap<>();
         Map<NodeId, EngineVersion> versions = new HashMap<>();
         for (PeerStatus peer : peers) {
@@ -51,14 +51,14 @@ final class SuccessorSelector {
     }
 
     /** Returns whether the applier of {@code node} is so far behind that writes would wait noticeably for it. */
-    static boolean isLagging(NodeId node, List<PeerStatus> peers) {
+    public static boolean isLagging(NodeId node, List<PeerStatus> peers) {
         return lastStatus(node, peers)
                 .filter(status -> status.lagSeconds() >= Takeover.LAG_THRESHOLD_SECONDS)
                 .isPresent();
     }
 
     /** Returns whether the engine of {@code node} has reported transaction {@code seq}, and could lead from there. */
-    static boolean hasApplied(NodeId node, long seq, List<PeerStatus> peers) {
+    public static boolean hasApplied(NodeId node, long seq, List<PeerStatus> peers) {
         return lastStatus(node, peers)
                 .filter(status -> Takeover.of(status) != Takeover.FAILED)
                 .filter(status -> status.conditions().contains(NodeStatus.Condition.AHEAD_OF_LOG)
@@ -79,7 +79,7 @@ final class SuccessorSelector {
     }
 
     /** Returns whether {@code node} has reported a disk that accepts no writes. */
-    static boolean hasUnwritableDisk(NodeId node, List<PeerStatus> peers) {
+    public static boolean hasUnwritableDisk(NodeId node, List<PeerStatus> peers) {
         return lastStatus(node, peers)
                 .map(NodeStatus::disk)
                 .filter(disk -> !disk.level().acceptsWrites())
@@ -87,14 +87,14 @@ final class SuccessorSelector {
     }
 
     /** Returns whether the engine of {@code node} has a newer series than {@code engine}. */
-    static boolean hasNewerSeries(NodeId node, Optional<EngineInfo> engine, List<PeerStatus> peers) {
+    public static boolean hasNewerSeries(NodeId node, Optional<EngineInfo> engine, List<PeerStatus> peers) {
         return isNewerSeries(
                 lastStatus(node, peers).flatMap(SuccessorSelector::version),
                 engine.map(info -> EngineVersion.parse(info.version())));
     }
 
     /** Returns whether {@code node} has reported an engine, which it does after the engine's first start. */
-    static boolean hasStartedEngine(NodeId node, List<PeerStatus> peers) {
+    public static boolean hasStartedEngine(NodeId node, List<PeerStatus> peers) {
         return lastStatus(node, peers).map(NodeStatus::engine).isPresent();
     }
 
@@ -106,7 +106,7 @@ final class SuccessorSelector {
     }
 
     /** Returns whether {@code candidate} last reported a following engine and enough disk space. */
-    static boolean isReady(NodeId candidate, List<PeerStatus> peers) {
+    public static boolean isReady(NodeId candidate, List<PeerStatus> peers) {
         return peers.stream().anyMatch(peer -> peer.member().id().equals(candidate) && rank(peer) == 0);
     }
 
@@ -116,7 +116,7 @@ final class SuccessorSelector {
      *
      * @param engine this node's engine
      */
-    static Optional<String> findVersionProblem(
+    public static Optional<String> findVersionProblem(
             Optional<EngineInfo> engine, NodeId selfId, LogState log, List<PeerStatus> peers) {
         Optional<EngineVersion> oldest = oldestReadyVersion(selfId, log, peers);
         return engine.map(info -> EngineVersion.parse(info.version()))
@@ -161,7 +161,8 @@ final class SuccessorSelector {
             return peer.lastKnown() == null ? 1 : 2;
         }
         DiskStatus disk = peer.lastKnown().disk();
-        if (disk != null && disk.level() == DiskLevel.FAILED) {
+        if ((disk != null && disk.level() == DiskLevel.FAILED)
+                || peer.lastKnown().conditions().contains(NodeStatus.Condition.DISK_SLOW)) {
             return 2;
         }
         boolean diskFull = disk != null && disk.level() == DiskLevel.REFUSE;

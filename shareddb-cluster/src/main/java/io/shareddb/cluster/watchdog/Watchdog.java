@@ -1,0 +1,269 @@
+package io.shareddb.cluster.watchdog;
+
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.Role;
+import io.shareddb.cluster.role.health.Fence;
+import io.shareddb.cluster.role.successor.SuccessorSelector;
+import io.shareddb.cluster.storage.DiskProbe;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.LogState;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.io.IdleDetector;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Judges this node from outside the threads that may hang. A node whose log thread, role thread or disk makes no
+ * progress gets a {@link Fence}, and a leader with a failed disk gives up its leadership.
+ *
+ * <p>The watchdog needs a thread of its own. It takes no step that touches a disk or waits for another thread, and it
+ * logs only after it has acted, because the log messages may go to the disk that hangs. Not thread-safe.
+ */
+public final class Watchdog {
+    /** The interval at which the owner must call {@link #check}, unless the node is idle. */
+    public static final Duration INTERVAL = Duration.ofMillis(250);
+
+    private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
+
+    /** After a pause of the whole process, every thread looks hung until it has run again. */
+    private static final int CONFIRMING_CHECKS = 3;
+
+    /** A slow disk blocks the log thread for several syncs in a row, however impatient the clients are. */
+    private static final Duration MIN_LEADER_WAIT = Duration.ofSeconds(3);
+
+    /** The time that the role thread has to publish a change of the leader. */
+    private static final Duration PUBLICATION_TIMEOUT = Duration.ofSeconds(3);
+
+    /** A leader that has committed this recently has a busy disk, not a hung one. */
+    private static final Duration RECENT_COMMIT = Duration.ofSeconds(5);
+
+    /** The time for which the log may hang on a leader that no other node could replace. */
+    private static final Duration LAST_RESORT_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * The parts of the node that the watchdog observes. No supplier may block.
+     *
+     * @param committedSeq supplies the last transaction that this node knows to be committed
+     * @param peers supplies the last known status of the other members, which does not depend on the Raft log
+     * @param nanoTime a monotonic clock, in nanoseconds
+     */
+    public record Dependencies(
+            NodeId selfId,
+            Role role,
+            ReplicatedLog log,
+            BooleanSupplier isLogStarted,
+            LongSupplier committedSeq,
+            DiskProbe disk,
+            Supplier<List<PeerStatus>> peers,
+            IdleDetector idleDetector,
+            LongSupplier nanoTime) {}
+
+    private final Dependencies node;
+    private final Duration leaderTimeout;
+    private final Duration logTimeout;
+
+    private CompletableFuture<Void> ping = CompletableFuture.completedFuture(null);
+    private long pingSentNanos;
+    private long viewCurrentNanos; // The last time at which the published view named the log's leader.
+    private long lastSeq;
+    private long lastCommitNanos;
+    private int suspiciousChecks;
+    private Optional<String> fenceReason = Optional.empty();
+    private @Nullable CompletableFuture<Long> quorumCheck;
+    private CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
+    private int transferAttempts;
+
+    /**
+     * Creates a watchdog. A node whose log thread hangs is fenced when an isolated node would refuse reads: after
+     * {@code leaderTimeout} and {@code leaderWait} together.
+     */
+    public Watchdog(Dependencies node, Duration leaderTimeout, Duration leaderWait) {
+        this.node = node;
+        this.leaderTimeout = leaderTimeout;
+        this.logTimeout = leaderTimeout.plus(leaderWait.compareTo(MIN_LEADER_WAIT) > 0 ? leaderWait : MIN_LEADER_WAIT);
+        this.viewCurrentNanos = node.nanoTime().getAsLong();
+    }
+
+    /** Examines the node, and raises, updates or lifts its fence. Does not block. */
+    public void check() {
+        RoleView view = node.role().publishedView();
+        Optional<LogState> logState =
+                node.isLogStarted().getAsBoolean() ? Optional.of(node.log().state()) : Optional.empty();
+        Optional<NodeStatus> otherLeader = findOtherLeader();
+        if (fenceReason.isPresent() || !ping.isDone() || node.disk().isSlow()) {
+            node.idleDetector().recordActivity();
+        }
+        observe(view, logState);
+
+        Optional<String> before = fenceReason;
+        boolean diskHung = node.disk().isHung();
+        updateFenceReason(findHang(view, otherLeader, diskHung).filter(hang -> !mayWaitOutHang(view, logState)), view);
+        node.role().excuseEngine(diskHung || fenceReason.isPresent());
+        node.role().setFence(fenceReason.map(reason -> fence(reason, otherLeader)));
+        Optional<NodeId> successor =
+                logState.filter(state -> mustStepDown(state, otherLeader)).flatMap(this::stepDown);
+
+        logChange(before, view);
+        successor.ifPresent(to -> log.warn("{} transfers leadership to {}: its disk has failed", node.selfId(), to));
+    }
+
+    private Optional<NodeStatus> findOtherLeader() {
+        return node.peers().get().stream()
+                .filter(PeerStatus::isWritableLeader)
+                .flatMap(peer -> Stream.ofNullable(peer.lastKnown()))
+                .max(Comparator.comparingLong(NodeStatus::epoch));
+    }
+
+    private static Fence fence(String reason, Optional<NodeStatus> otherLeader) {
+        return new Fence(
+                reason,
+                otherLeader.map(NodeStatus::leader),
+                otherLeader.map(NodeStatus::epoch).orElse(0L));
+    }
+
+    /** Records each proof of progress. */
+    private void observe(RoleView view, Optional<LogState> logState) {
+        long now = node.nanoTime().getAsLong();
+        if (ping.isDone()) {
+            pingSentNanos = now;
+            ping = node.log().ping().toCompletableFuture();
+        }
+        boolean isCurrent =
+                logState.filter(state -> !state.leader().equals(view.leader())).isEmpty();
+        if (isCurrent || view.state() == NodeState.DRAINING) { // A node that stops waits for its engine to exit.
+            viewCurrentNanos = now;
+        }
+        long seq = node.committedSeq().getAsLong();
+        if (seq != lastSeq) {
+            lastSeq = seq;
+            lastCommitNanos = now;
+        }
+    }
+
+    /** Returns the part of the node that makes no progress, as a status reason. */
+    private Optional<String> findHang(RoleView view, Optional<NodeStatus> otherLeader, boolean diskHung) {
+        boolean commits = view.writable() && !hasElapsed(RECENT_COMMIT, lastCommitNanos);
+        if (diskHung && !commits) {
+            return Optional.of("its disk does not respond");
+        }
+        boolean replaced = view.leader().equals(Optional.of(node.selfId())) && hasLaterEpoch(otherLeader, view.epoch());
+        if (hasElapsed(replaced ? leaderTimeout : logTimeout, pingSentNanos)) {
+            return Optional.of("its Raft log makes no progress, probably because its disk does not respond");
+        }
+        if (hasElapsed(PUBLICATION_TIMEOUT, viewCurrentNanos)) {
+            return Optional.of("it waits for its engine or its disk, and has not reacted to a change of the leader");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether this leader should only pause, as a plain server does. A fence ends open transactions, and gains
+     * nothing for a while if the peers show that no other node leads or could lead.
+     */
+    private boolean mayWaitOutHang(RoleView view, Optional<LogState> logState) {
+        boolean overdue = node.disk().failure().isPresent() || hasElapsed(LAST_RESORT_TIMEOUT, pingSentNanos);
+        return view.writable()
+                && fenceReason.isEmpty()
+                && !overdue
+                && logState.filter(state -> isIrreplaceable(state, view)).isPresent();
+    }
+
+    private boolean isIrreplaceable(LogState state, RoleView view) {
+        boolean allAgree = node.peers().get().stream()
+                .filter(peer -> state.members().isVoter(peer.member().id()))
+                .allMatch(peer -> peer.reachable()
+                        && peer.lastKnown() != null
+                        && peer.lastKnown().epoch() <= view.epoch());
+        return allAgree && state.ready() && readySuccessors(state).isEmpty();
+    }
+
+    private List<NodeId> readySuccessors(LogState state) {
+        List<PeerStatus> peers = node.peers().get();
+        return SuccessorSelector.candidates(node.selfId(), state, peers).stream()
+                .filter(candidate -> SuccessorSelector.isReady(candidate, peers))
+                .toList();
+    }
+
+    private static boolean hasLaterEpoch(Optional<NodeStatus> otherLeader, long epoch) {
+        return otherLeader.filter(leader -> leader.epoch() > epoch).isPresent();
+    }
+
+    private boolean hasElapsed(Duration duration, long sinceNanos) {
+        return node.nanoTime().getAsLong() - sinceNanos >= duration.toNanos();
+    }
+
+    private void updateFenceReason(Optional<String> hang, RoleView view) {
+        if (hang.isPresent()) {
+            node.idleDetector().recordActivity();
+            quorumCheck = null;
+            suspiciousChecks = Math.min(suspiciousChecks + 1, CONFIRMING_CHECKS);
+            if (suspiciousChecks == CONFIRMING_CHECKS) {
+                fenceReason = hang;
+            }
+            return;
+        }
+        suspiciousChecks = 0;
+        if (fenceReason.isPresent() && (!view.writable() || isLeadershipConfirmed())) {
+            fenceReason = Optional.empty();
+        }
+    }
+
+    /** Returns whether a quorum has confirmed this leader since the hang, during which it may have been replaced. */
+    private boolean isLeadershipConfirmed() {
+        if (quorumCheck == null || quorumCheck.isCompletedExceptionally()) {
+            quorumCheck = node.log().readBarrier().toCompletableFuture();
+        }
+        return quorumCheck.isDone() && !quorumCheck.isCompletedExceptionally();
+    }
+
+    private boolean mustStepDown(LogState state, Optional<NodeStatus> otherLeader) {
+        boolean diskFailed = node.disk().failure().isPresent()
+                || (fenceReason.isPresent() && node.disk().isHung());
+        return diskFailed && state.ready() && !hasLaterEpoch(otherLeader, state.term()) && transfer.isDone();
+    }
+
+    /**
+     * Asks the log directly for a transfer, because the role thread may be waiting for the same disk. The leadership
+     * stays here unless another node is ready, so a fault that all nodes share does not move it.
+     *
+     * @return the node that was asked to take over
+     */
+    private Optional<NodeId> stepDown(LogState state) {
+        List<NodeId> ready = readySuccessors(state);
+        if (ready.isEmpty()) {
+            return Optional.empty();
+        }
+        transferAttempts = transfer.isCompletedExceptionally() ? transferAttempts + 1 : 0;
+        NodeId successor = ready.get(transferAttempts % ready.size());
+        transfer = node.log().transferLeadership(successor, TRANSFER_TIMEOUT).toCompletableFuture();
+        return Optional.of(successor);
+    }
+
+    private void logChange(Optional<String> before, RoleView view) {
+        if (before.isPresent() == fenceReason.isPresent()) {
+            return;
+        }
+        if (fenceReason.isEmpty()) {
+            log.info("{} makes progress again", node.selfId());
+        } else if (Fence.isInService(view)) {
+            log.warn("{} is fenced, and forwards all statements: {}", node.selfId(), fenceReason.get());
+        } else {
+            log.info("{} is fenced: {}", node.selfId(), fenceReason.get());
+        }
+    }
+}
