@@ -30,6 +30,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not reach all members"
           description: One more failure may stop writes. Bring the missing node back, or remove it.
+      - alert: SharedDbNoRedundancy
+        expr: >-
+          shareddb_voters_can_fail == 0
+          and on (instance, job) shareddb_voters > 2
+          and on (instance, job) shareddb_writable == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The failure of one more voter of {{ $labels.job }} can stop writes"
+          description: A voter is down, out of sync or cut off from another one. See shareddb status.
       - alert: SharedDbNoSuccessor
         expr: >-
           shareddb_successors > 0

@@ -177,7 +177,7 @@ public final class ClusterChanges {
     }
 
     /**
-     * Reseeds this node from another node's snapshot, and waits until it is serving again.
+     * Reseeds this node from another node's snapshot or from the log, and waits until it has its data again.
      *
      * @param node this node
      * @throws ProblemException if the node fails or stops before it is serving again

@@ -6,6 +6,7 @@ import io.shareddb.api.admin.monitor.Health;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.peer.Takeover;
 import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.engine.role.NodeState;
 import java.time.Instant;
@@ -59,7 +60,9 @@ public final class Previews {
                     .build();
         }
         long lag = target.lagTransactions() == null ? 0 : target.lagTransactions();
-        if (lag == 0) {
+        if (target.isOutOfSync()) {
+            checks.warn(leader + " does not replicate to " + target.id() + ", and keeps serving until it does.");
+        } else if (lag == 0) {
             checks.ok(target.id() + " has every committed transaction.");
         } else {
             checks.warn(String.format(
@@ -129,6 +132,7 @@ public final class Previews {
                 checks.warn(node.id() + " is the leader and remains so until another node can take over.");
             }
         }
+        warnIfLastSuccessor(cluster, node, checks);
         return checks.ok(describeClients(node)
                         + " connected. Load balancers that check /readyz will send no new clients.")
                 .build();
@@ -143,7 +147,7 @@ public final class Previews {
         if (Boolean.TRUE.equals(node.votes())) {
             int voters = cluster.quorum().voters() - 1;
             int quorum = voters / 2 + 1;
-            int reachable = cluster.quorum().alive() - (alive ? 1 : 0);
+            int reachable = cluster.quorum().alive() - (node.countsTowardQuorum() ? 1 : 0);
             String text = String.format(
                     Locale.ROOT,
                     "%d voter%s left, of which %d %s reachable. The quorum is %d.",
@@ -192,6 +196,7 @@ public final class Previews {
         if (others.isEmpty()) {
             return checks.error("No other node can provide a snapshot.").build();
         }
+        warnIfLastSuccessor(cluster, node, checks);
         NodeView.Disk disk = others.get(0).disk();
         Long bytes = disk == null ? null : disk.dataBytes();
         return checks.ok((bytes == null ? "All data" : String.format(Locale.ROOT, "About %.1f GB", bytes / 1e9))
@@ -221,6 +226,15 @@ public final class Previews {
             }
         });
         return preview.build();
+    }
+
+    private static void warnIfLastSuccessor(ClusterView cluster, NodeView node, Preview.Builder checks) {
+        List<NodeView> successors = cluster.nodes().stream()
+                .filter(other -> other.takeover() == Takeover.READY)
+                .toList();
+        if (successors.size() == 1 && successors.get(0).memberId().equals(node.memberId())) {
+            checks.warn("Only " + node.id() + " could take over now. If the leader fails without it, writes stop.");
+        }
     }
 
     private static boolean canBecomeLeader(NodeView node) {

@@ -21,6 +21,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
+import io.shareddb.log.io.WorkerPools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -58,6 +60,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterMonitor.class);
     private static final Duration FINISHED_OPERATION_WINDOW = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration EVENT_FLUSH_TIMEOUT = Duration.ofSeconds(2);
     private static final int MAX_OPERATIONS = 50;
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -78,6 +81,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private final String version;
     private final Clock clock;
     private final String startedAt;
+    private final ExecutorService eventWriter;
     private final EventLog events;
     private final EventDetector detector;
     private final LeadershipWatch leadership;
@@ -157,7 +161,10 @@ public final class ClusterMonitor implements AutoCloseable {
         this.version = version;
         this.clock = clock;
         this.startedAt = clock.instant().toString();
-        this.events = new EventLog(eventFile, clock, nodes.localId().value());
+        this.eventWriter =
+                WorkerPools.create(1, EventLog.MAX_EVENTS, state.member().name() + "-events");
+        this.events =
+                new EventLog(eventFile, eventWriter, clock, nodes.localId().value());
         this.detector = new EventDetector(events, clock);
         this.leadership = new LeadershipWatch(state, clock);
 
@@ -194,7 +201,7 @@ public final class ClusterMonitor implements AutoCloseable {
                 .andThen(new ReseedWatch(localMember().name(), clock, this::recordLocalEvent));
     }
 
-    /** Records an event of this node on the monitor thread, because recording writes to a file. */
+    /** Records an event of this node on the monitor thread, so that the role does not wait for subscribers. */
     private void recordLocalEvent(String level, String text, String detail) {
         try {
             executor.execute(() -> recordEvent("node", level, name(nodes.localId()), text, detail));
@@ -584,5 +591,13 @@ public final class ClusterMonitor implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+        eventWriter.shutdown();
+        try {
+            if (!eventWriter.awaitTermination(EVENT_FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("cannot save the last events, because the disk does not respond");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

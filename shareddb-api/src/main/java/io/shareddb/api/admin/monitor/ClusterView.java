@@ -5,12 +5,12 @@ import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.peer.Takeover;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,16 +52,6 @@ public record ClusterView(
         @Nullable ArchiveStatus archive,
         List<NodeView> nodes,
         int waitingWrites) {
-    /**
-     * The voter counts that determine whether writes can commit.
-     *
-     * @param voters the total number of voters
-     * @param needed the number of voters that form a quorum
-     * @param alive the number of voters that can vote now
-     * @param canLose the number of live voters that may fail, including the leader, without a long pause of writes
-     */
-    public record Quorum(int voters, int needed, int alive, int canLose) {}
-
     /** The oldest transaction in the log. */
     public record Oldest(String seq) {}
 
@@ -79,14 +69,19 @@ public record ClusterView(
         NodeNames names = NodeNames.of(state);
         long committed = status.committedSeq();
         int waiting = localStats == null ? 0 : localStats.waiting();
+        Map<NodeId, NodeStatus> current = new HashMap<>(Map.of(state.member().id(), status));
         for (PeerStatus peer : peers) {
             NodeStatus peerStatus = peer.lastKnown();
+            if (peer.reachable() && peerStatus != null) {
+                current.put(peer.member().id(), peerStatus);
+            }
             committed = Math.max(committed, peerStatus == null ? 0 : peerStatus.committedSeq());
             NodeStatistics stats =
                     reports.getOrDefault(peer.member().id(), ReportedStats.NONE).figures();
             waiting += stats == null || !peer.reachable() ? 0 : stats.waiting();
         }
-        NodeView.Context context = new NodeView.Context(names, members, committed);
+        Redundancy redundancy = new Redundancy(current);
+        NodeView.Context context = new NodeView.Context(names, members, committed, redundancy);
         List<NodeView> nodes = new ArrayList<>();
         nodes.add(context.localView(state.member(), status, localStats));
         for (PeerStatus peer : peers) {
@@ -94,7 +89,7 @@ public record ClusterView(
         }
         nodes.sort(Comparator.comparing(NodeView::name).thenComparing(NodeView::memberId));
         NodeId leader = status.leader();
-        Quorum quorum = quorum(nodes);
+        Quorum quorum = redundancy.quorum(nodes);
         return new ClusterView(
                 state.clusterName(),
                 state.clusterId().orElse(null),
@@ -110,6 +105,7 @@ public record ClusterView(
                         leader == null ? null : names.of(leader),
                         leaderConditions(status, peers),
                         quorum,
+                        redundancy.describeBrokenLinks(nodes),
                         dataDiverged,
                         archive.map(ArchiveStatus::problem).orElse("")),
                 localStats == null || localStats.oldestSeq() == 0
@@ -127,17 +123,6 @@ public record ClusterView(
                 .filter(status -> status.state() == NodeState.LEADING)
                 .flatMap(status -> status.conditions().stream())
                 .collect(Collectors.toSet());
-    }
-
-    private static Quorum quorum(List<NodeView> nodes) {
-        List<NodeView> voters =
-                nodes.stream().filter(node -> Boolean.TRUE.equals(node.votes())).toList();
-        int needed = voters.size() / 2 + 1;
-        int alive = (int) voters.stream().filter(NodeView::canVote).count();
-        int successors = (int) voters.stream()
-                .filter(node -> node.takeover() == Takeover.READY)
-                .count();
-        return new Quorum(voters.size(), needed, alive, Math.max(0, Math.min(alive - needed, successors)));
     }
 
     /** Finds a node by its API ID, member ID or name. */

@@ -164,7 +164,7 @@ final class EventDetector {
 
     /** Every node reports this for itself, because a cluster without a quorum has no leader that could do so. */
     private void detectQuorumChange(NodeView localNode, ClusterView cluster) {
-        ClusterView.Quorum quorum = cluster.quorum();
+        Quorum quorum = cluster.quorum();
         Instant now = clock.instant();
         Duration duration = quorumLostAt == null ? Duration.ZERO : Duration.between(quorumLostAt, now);
         if (!started || quorum.voters() == 0 || quorum.alive() >= quorum.needed()) {
@@ -205,7 +205,9 @@ final class EventDetector {
         String subject = "The disk of " + node;
         switch (DiskLevel.valueOf(level)) {
             case OK -> {
-                if (before != null) {
+                if (DiskLevel.FAILED.name().equals(before)) {
+                    recordEvent("disk", "info", node, subject + " is writable again", free);
+                } else if (before != null) {
                     recordEvent("disk", "info", node, subject + " has enough free space again", free);
                 }
             }

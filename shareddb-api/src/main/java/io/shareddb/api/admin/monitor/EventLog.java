@@ -17,6 +17,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,11 +28,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds the most recent cluster events, in the order in which this node received them. The events are also written to a
  * file, one JSON object per line, so that they survive a restart. If the file cannot be written, the events are only
- * kept in memory. Thread-safe.
+ * kept in memory. No caller waits for the file, so the status stays available while the disk hangs. Thread-safe.
  */
 final class EventLog {
     private static final Logger log = LoggerFactory.getLogger(EventLog.class);
-    private static final int MAX_EVENTS = 1000;
+    static final int MAX_EVENTS = 1000;
 
     /**
      * Allows for clock skew between nodes. A client that switches nodes receives the events in this window again,
@@ -39,23 +41,26 @@ final class EventLog {
     private static final long CLOCK_SKEW_MILLIS = 10_000;
 
     private final Optional<Path> file;
+    private final Executor writer;
     private final Clock clock;
     private final String nodeId;
     private final List<ClusterEvent> events = new ArrayList<>(); // guarded by this
     private final Set<String> ids = new HashSet<>(); // guarded by this
     private final List<Consumer<ClusterEvent>> listeners = new ArrayList<>(); // guarded by this
     private long lastMillis; // guarded by this
-    private int fileLineCount; // guarded by this
-    private boolean writable = true; // guarded by this
-    private boolean mayEndInPartialLine; // guarded by this
+    private int fileLineCount; // This field and those below are confined to the writer.
+    private boolean writable = true;
+    private boolean mayEndInPartialLine;
 
     /**
      * Creates a log and loads the events from its file.
      *
      * @param file empty to keep events in memory only
+     * @param writer writes the events one at a time and in order; may reject them
      * @param nodeId the suffix of the event IDs that this node generates
      */
-    EventLog(Optional<Path> file, Clock clock, String nodeId) {
+    EventLog(Optional<Path> file, Executor writer, Clock clock, String nodeId) {
+        this.writer = writer;
         this.file = file;
         this.clock = clock;
         this.nodeId = nodeId;
@@ -114,19 +119,32 @@ final class EventLog {
         if (tooOld || !retain(event)) {
             return;
         }
-        file.ifPresent(path -> write(path, event));
+        file.ifPresent(path -> writeLater(path, event));
         listeners.forEach(listener -> listener.accept(event));
     }
 
-    private synchronized void write(Path path, ClusterEvent event) {
+    private void writeLater(Path path, ClusterEvent event) {
+        try {
+            writer.execute(() -> write(path, event));
+        } catch (RejectedExecutionException e) {
+            log.debug("keeping an event only in memory: {}", event.text());
+        }
+    }
+
+    private synchronized List<ClusterEvent> all() {
+        return List.copyOf(events);
+    }
+
+    private void write(Path path, ClusterEvent event) {
         try {
             if (fileLineCount >= 2 * MAX_EVENTS) {
+                List<ClusterEvent> all = all();
                 DurableFiles.write(
                         path,
-                        events.stream()
+                        all.stream()
                                 .map(retained -> Json.toText(retained) + "\n")
                                 .collect(Collectors.joining()));
-                fileLineCount = events.size();
+                fileLineCount = all.size();
             } else {
                 String line = (mayEndInPartialLine ? "\n" : "") + Json.toText(event);
                 Files.write(path, List.of(line), StandardOpenOption.CREATE, StandardOpenOption.APPEND);

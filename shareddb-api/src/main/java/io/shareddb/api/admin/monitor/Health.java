@@ -1,12 +1,13 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.api.admin.monitor.ClusterView.Quorum;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.cluster.peer.Takeover;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.role.NodeState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,12 +33,14 @@ public record Health(String level, String sentence, String advice) {
             @Nullable String leader,
             Set<Condition> leaderConditions,
             Quorum quorum,
+            List<String> brokenLinks,
             boolean dataDiverged,
             String archiveProblem) {
         List<String> remarks = new ArrayList<>();
         for (NodeView node : nodes) {
             addRemarks(node, remarks);
         }
+        remarks.addAll(brokenLinks);
         boolean writable = nodes.stream().anyMatch(NodeView::leads);
         Optional<String> obstacles = writable ? describeObstacles(nodes) : Optional.empty();
         obstacles.ifPresent(text -> remarks.add("no follower could take over promptly"));
@@ -52,8 +55,8 @@ public record Health(String level, String sentence, String advice) {
             remarks.add(Condition.INITIALIZING.text());
         }
         nodes.stream()
-                .filter(node -> node.conditions().contains(Condition.WARNING))
-                .map(NodeView::reason)
+                .filter(node -> node.conditions().contains(Condition.WARNING) && !node.hasState(NodeState.FAILED))
+                .flatMap(node -> Arrays.stream(node.reason().split("; ")))
                 .distinct()
                 .forEach(remarks::add);
         long healthy = nodes.stream().filter(NodeView::healthy).count();
@@ -82,7 +85,7 @@ public record Health(String level, String sentence, String advice) {
                 sentence,
                 obstacles
                         .map(text -> "If the leader fails now, writes stop until a follower is ready: " + text + ".")
-                        .orElseGet(() -> advice(writable, quorum, nodes)));
+                        .orElseGet(() -> advice(writable, quorum, nodes, brokenLinks)));
     }
 
     /** Explains why none of the followers among {@code nodes} could take over promptly. Returns empty if one could. */
@@ -139,6 +142,8 @@ public record Health(String level, String sentence, String advice) {
             default -> {
                 if (node.conditions().contains(Condition.LOGINS_FAIL)) {
                     remarks.add("the engine of " + node.id() + " refuses new logins");
+                } else if (node.isOutOfSync()) {
+                    remarks.add("the leader does not replicate to " + node.id());
                 } else if (!node.hasKind(NodeKind.WITNESS)
                         && (lagTransactions >= LAG_WARNING_TRANSACTIONS || lagSeconds >= LAG_WARNING_SECONDS)) {
                     remarks.add(
@@ -153,7 +158,7 @@ public record Health(String level, String sentence, String advice) {
         }
     }
 
-    private static String advice(boolean writable, Quorum quorum, List<NodeView> nodes) {
+    private static String advice(boolean writable, Quorum quorum, List<NodeView> nodes, List<String> brokenLinks) {
         if (!writable && quorum.voters() == 0) {
             return "Writes wait until this node has formed or joined a cluster.";
         }
@@ -162,6 +167,9 @@ public record Health(String level, String sentence, String advice) {
                     ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voters, and " + quorum.alive()
                             + (quorum.alive() == 1 ? " is reachable." : " are reachable.")
                     : describeWait(nodes);
+        }
+        if (quorum.canLose() == 0 && !brokenLinks.isEmpty()) {
+            return "If the leader fails now, the other voters may be unable to elect a new one. Check the network.";
         }
         return switch (quorum.canLose()) {
             case 0 ->

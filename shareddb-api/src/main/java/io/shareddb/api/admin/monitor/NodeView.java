@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason a human-readable explanation of the state; may be empty
  * @param kind {@code full}, {@code replica} or {@code witness}
  * @param votes whether the node is a voter
- * @param canVote whether the node's Raft log runs and is reachable, so that a voter counts toward the quorum
+ * @param canVote whether the node's Raft log runs and is reachable, and its disk works
+ * @param inSync whether the node is the leader, or the leader replicates to it; null if no leader is reachable
  * @param busy whether the node recovers, copies or rebuilds its data; {@code reason} shows the progress
  * @param takeover whether the node could replace the leader promptly; null unless it is a voting follower with an
  *     engine
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param lagSeconds how long the oldest unapplied transaction has been waiting
  * @param operatorPid the process ID of the operator
  * @param disk the disk of the data directory
- * @param copyPercent the progress of loading a snapshot into the engine, from 0 to 100
+ * @param copyPercent the progress of loading a snapshot or of replaying the log, from 0 to 100
  * @param ageSeconds the age of these values
  * @param clients the number of connected clients
  * @param readsPerSecond the rate of statements that complete without a commit
@@ -62,6 +63,7 @@ public record NodeView(
         String kind,
         @Nullable Boolean votes,
         boolean canVote,
+        @Nullable Boolean inSync,
         boolean busy,
         @Nullable Takeover takeover,
         @JsonIgnore Set<Condition> conditions,
@@ -90,6 +92,9 @@ public record NodeView(
     /** The reason shown for an unreachable node whose last status was a graceful shutdown. */
     static final String WAS_STOPPED = "was stopped";
 
+    /** The reason shown for a follower to which the leader does not replicate. */
+    private static final String OUT_OF_SYNC = "has not acknowledged the leader's recent requests, or is far behind";
+
     /**
      * The disk of a node's data directory.
      *
@@ -117,11 +122,23 @@ public record NodeView(
         }
     }
 
-    /** Returns whether the node is leading or following, and its disk accepts writes. */
+    /** Returns whether the node is leading or following, receives the log, and its disk accepts writes. */
     public boolean healthy() {
-        return serves()
-                && !conditions.contains(Condition.LOGINS_FAIL)
-                && (disk == null || DiskLevel.valueOf(disk.level()).acceptsWrites());
+        return serves() && !isOutOfSync() && !conditions.contains(Condition.LOGINS_FAIL) && hasWritableDisk();
+    }
+
+    boolean hasWritableDisk() {
+        return disk == null || DiskLevel.valueOf(disk.level()).acceptsWrites();
+    }
+
+    /** Returns whether the leader reports that it does not replicate to this node. */
+    public boolean isOutOfSync() {
+        return Boolean.FALSE.equals(inSync);
+    }
+
+    /** Returns whether the node is a voter that works and, if there is a leader, receives its log. */
+    public boolean countsTowardQuorum() {
+        return Boolean.TRUE.equals(votes) && canVote && !isOutOfSync();
     }
 
     /** Returns whether the node is leading or following, regardless of the state of its disk. */
@@ -129,9 +146,10 @@ public record NodeView(
         return leads() || hasState(NodeState.FOLLOWING);
     }
 
-    /** Returns whether this voter could take over once its applier has finished its work. */
+    /** Returns whether this voter could take over once its log or its applier has caught up. */
     public boolean catchesUp() {
         return takeover == Takeover.LAGGING
+                || takeover == Takeover.UNREPLICATED
                 || takeover == Takeover.UNCONFIRMED
                 || (takeover == Takeover.STALLED && isStillApplying());
     }
@@ -173,7 +191,7 @@ public record NodeView(
     }
 
     /** Builds node views from the cluster-wide data that they share. */
-    record Context(NodeNames names, Optional<Members> members, long committedSeq) {
+    record Context(NodeNames names, Optional<Members> members, long committedSeq, Redundancy redundancy) {
         NodeView localView(Member member, NodeStatus status, @Nullable NodeStatistics stats) {
             return reachableView(member, status, 0, new ReportedStats(stats, 0.0));
         }
@@ -190,7 +208,13 @@ public record NodeView(
 
         private NodeView reachableView(Member member, NodeStatus status, double ageSeconds, ReportedStats reported) {
             String state = status.state().name();
-            return view(member, status, state, role(member, status), status.reason(), ageSeconds, reported);
+            boolean deceptive = status.state() == NodeState.FOLLOWING && isOutOfSync(member);
+            String reason = status.withAddedReason(deceptive ? OUT_OF_SYNC : "").reason();
+            return view(member, status, state, role(member, status), reason, ageSeconds, reported);
+        }
+
+        private boolean isOutOfSync(Member member) {
+            return Boolean.FALSE.equals(redundancy.isInSync(member.id()));
         }
 
         private @Nullable Takeover takeover(Member member, @Nullable NodeStatus current) {
@@ -201,9 +225,11 @@ public record NodeView(
             if (current == null) {
                 return Takeover.UNREACHABLE;
             }
-            return current.state() == NodeState.LEADING || member.id().equals(current.leader())
-                    ? null
-                    : Takeover.of(current);
+            if (current.state() == NodeState.LEADING || member.id().equals(current.leader())) {
+                return null;
+            }
+            Takeover reported = Takeover.of(current);
+            return isOutOfSync(member) ? reported.withoutReplication() : reported;
         }
 
         private static String unreachableReason(PeerStatus peer) {
@@ -234,6 +260,7 @@ public record NodeView(
                     member.kind().name().toLowerCase(Locale.ROOT),
                     members.map(log -> log.isVoter(member.id())).orElse(null),
                     current != null && canVote(current),
+                    redundancy.isInSync(member.id()),
                     current != null && isBusy(current),
                     takeover(member, current),
                     current == null ? Set.of() : current.conditions(),
@@ -292,7 +319,8 @@ public record NodeView(
     private static boolean canVote(NodeStatus status) {
         return status.state() != NodeState.FAILED
                 && status.state() != NodeState.STOPPED
-                && !status.conditions().contains(Condition.NOT_VOTING);
+                && !status.conditions().contains(Condition.NOT_VOTING)
+                && (status.disk() == null || status.disk().level() != DiskLevel.FAILED);
     }
 
     private static boolean isBusy(NodeStatus status) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the start and the end of a reseed of this node. This class listens to every role update, because a small
- * database can be reseeded between two polls of the monitor. Confined to the role thread.
+ * database can be reseeded between two polls of the monitor. The role never calls it from two threads at once.
  */
 final class ReseedWatch implements Consumer<RoleView> {
     private final String node;

@@ -2,7 +2,6 @@ package io.shareddb.api.admin.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.api.admin.monitor.ClusterView.Quorum;
 import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.cluster.member.Member;
@@ -32,7 +31,7 @@ class EventDetectorTest {
     private static final NodeId C = new NodeId("c");
 
     private final Clock clock = Clock.fixed(NOON, ZoneOffset.UTC);
-    private final EventLog log = new EventLog(Optional.empty(), clock, "b");
+    private final EventLog log = new EventLog(Optional.empty(), Runnable::run, clock, "b");
     private final EventDetector detector = new EventDetector(log, clock);
 
     private static NodeStatus status(NodeState state) {

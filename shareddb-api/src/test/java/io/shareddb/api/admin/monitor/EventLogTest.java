@@ -22,7 +22,7 @@ class EventLogTest {
     Path directory;
 
     private EventLog open(String node) {
-        return new EventLog(Optional.of(directory.resolve(node)), NOON, node);
+        return new EventLog(Optional.of(directory.resolve(node)), Runnable::run, NOON, node);
     }
 
     private static ClusterEvent addEvent(EventLog log, String text) {
@@ -38,7 +38,13 @@ class EventLogTest {
 
     @Test
     void eventOfAClockThatWasAheadDoesNotStayTheNewest() {
-        addEvent(new EventLog(Optional.of(directory.resolve("a")), Clock.offset(NOON, Duration.ofDays(9)), "a"), "old");
+        addEvent(
+                new EventLog(
+                        Optional.of(directory.resolve("a")),
+                        Runnable::run,
+                        Clock.offset(NOON, Duration.ofDays(9)),
+                        "a"),
+                "old");
         EventLog log = open("a");
         addEvent(log, "new");
 
@@ -60,8 +66,21 @@ class EventLogTest {
         addEvent(open("a"), "first");
         byte[] endsWithinACharacter = {'{', '"', (byte) 0xc3};
         Files.write(directory.resolve("a"), endsWithinACharacter, StandardOpenOption.APPEND);
-        addEvent(new EventLog(Optional.of(directory.resolve("a")), NOON, "b"), "second");
+        addEvent(new EventLog(Optional.of(directory.resolve("a")), Runnable::run, NOON, "b"), "second");
         assertThat(texts(open("a").after(""))).containsExactly("first", "second");
+    }
+
+    @Test
+    void eventsAreAvailableBeforeTheDiskHasThem() {
+        List<Runnable> pendingWrites = new ArrayList<>();
+        EventLog log = new EventLog(Optional.of(directory.resolve("a")), pendingWrites::add, NOON, "a");
+        addEvent(log, "first");
+
+        assertThat(texts(log.after(""))).containsExactly("first");
+        assertThat(directory.resolve("a")).doesNotExist();
+
+        pendingWrites.forEach(Runnable::run);
+        assertThat(texts(open("a").after(""))).containsExactly("first");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.shareddb.api.admin.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.api.admin.monitor.ClusterView.Quorum;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -10,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class HealthTest {
     @Test
     void nodeWithoutClusterDoesNotCountVoters() {
-        Health health = Health.of(List.of(), null, Set.of(), new Quorum(0, 1, 0, 0), false, "");
+        Health health = Health.of(List.of(), null, Set.of(), new Quorum(0, 1, 0, 0), List.of(), false, "");
 
         assertThat(health.advice()).isEqualTo("Writes wait until this node has formed or joined a cluster.");
     }

@@ -204,9 +204,10 @@ export function NodeBadge({ node }) {
 
 export const isLagging = (node) => node.lagTransactions > 100;
 /** Replication lag in words; up to 100 transactions count as up to date. */
-export function lagText({ state, lagTransactions, lagSeconds }) {
+export function lagText({ state, inSync, lagTransactions, lagSeconds }) {
   if (state === 'LEADING') return 'Accepts writes';
   if (!['FOLLOWING', 'DRAINING'].includes(state)) return state === 'UNREACHABLE' ? 'No response' : 'Not in service';
+  if (inSync === false) return 'Not in sync';
   if (lagTransactions === null || lagTransactions === undefined) return 'Lag unknown';
   return lagTransactions <= 100 ? 'Up to date' : `${number(lagTransactions)} behind (${duration((lagSeconds ?? 0) * 1000)})`;
 }

@@ -17,7 +17,7 @@ function connection(from, to) {
 }
 
 function lineKind(node, leader) {
-  if (!leader || ['UNREACHABLE', 'STOPPED', 'FAILED'].includes(node.state)) return 'broken';
+  if (!leader || node.inSync === false || ['UNREACHABLE', 'STOPPED', 'FAILED'].includes(node.state)) return 'broken';
   return isLagging(node) || node.state === 'RESEEDING' ? 'slow' : 'log';
 }
 

@@ -188,7 +188,11 @@ components:
         quorum:
           type: object
           required: [voters, needed, alive, canLose]
-          properties: {voters: {type: integer}, needed: {type: integer}, alive: {type: integer}, canLose: {type: integer}}
+          properties:
+            voters: {type: integer}
+            needed: {type: integer}
+            alive: {type: integer, description: "The voters that work and, if there is a leader, are in sync with it."}
+            canLose: {type: integer, description: "The number of voters, including the leader, that can fail without an outage."}
         health:
           type: object
           required: [level, sentence, advice]
@@ -227,11 +231,14 @@ components:
         reason: {type: string, description: The reason for the state. May be empty.}
         kind: {type: string, enum: [full, replica, witness]}
         votes: {type: [boolean, "null"]}
-        canVote: {type: boolean, description: Whether the node is reachable and its Raft log runs.}
+        canVote: {type: boolean, description: "Whether the node is reachable, its Raft log runs and its disk works."}
+        inSync:
+          type: [boolean, "null"]
+          description: Whether the node is the leader, or the leader replicates to it. Null if no leader is reachable.
         busy: {type: boolean, description: "Whether the node recovers, copies or rebuilds its data."}
         takeover:
           type: [string, "null"]
-          enum: [ready, lagging, stalled, unconfirmed, starting, reseeding, drained, failed, unreachable, null]
+          enum: [ready, lagging, unreplicated, stalled, unconfirmed, starting, reseeding, drained, failed, unreachable, null]
           description: Whether this voting follower could replace the leader promptly, or the reason why it could not.
         address: {type: string}
         clientAddress: {type: string}
