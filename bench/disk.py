@@ -13,6 +13,7 @@ from harness import BENCH, process_trees, require_program, run
 
 LOCAL, SLOW = "local", "slow"
 DELAY_MICROSECONDS = {LOCAL: 0, SLOW: 1000}
+INDEFINITELY = -1  # a delay that lasts until the next change
 
 
 def add_option(parser):
@@ -35,8 +36,11 @@ class Disk:
         testbed.environment["LD_PRELOAD"] = f"{library} {os.environ.get('LD_PRELOAD', '')}".strip()
 
     def select(self, condition):
+        self.delay_syncs(DELAY_MICROSECONDS[condition])
+
+    def delay_syncs(self, microseconds):
         with open(self._delay_file, "r+b") as file:  # Truncating a mapped file would crash the servers.
-            file.write(struct.pack("i", DELAY_MICROSECONDS[condition]))
+            file.write(struct.pack("i", microseconds))
 
     def verify(self, system):
         """Fails if a process of the system can sync without the delay."""

@@ -143,6 +143,8 @@ def unprivileged_directory(testbed, name):
 class Node:
     """An operator and its engine. Clients connect to `port`. Changes to `environment` apply at the next start."""
 
+    API_TIMEOUT_SECONDS = 60
+
     def __init__(self, testbed, cluster_name, name, checkout):
         self.name, self.directory = name, testbed.directory / cluster_name / name
         self.port, self.admin_port, self.cluster_port = (testbed.next_port() for _ in range(3))
@@ -183,7 +185,7 @@ class Node:
         request = urllib.request.Request(
             f"http://{HOST}:{self.admin_port}{path}", None if body is None else json.dumps(body).encode(),
             self.authorization | {"Content-Type": "application/json"}, method=method)
-        with urllib.request.urlopen(request, timeout=60) as response:
+        with urllib.request.urlopen(request, timeout=self.API_TIMEOUT_SECONDS) as response:
             return json.load(response)
 
     def status(self):
@@ -209,7 +211,7 @@ class Cluster:
         # This command builds once, instead of in each node.
         run(checkout / "shareddb", "prepare", "--engine", family, *(() if cache_classes else ("--help",)),
             *(("--engine-binary", engine_binary) if engine_binary else ()))
-        self.nodes = [Node(testbed, name, f"node{number + 1}", checkout) for number in range(size)]
+        self.nodes = [self._create_node(name, number + 1, checkout) for number in range(size)]
         common = {"CLUSTER_SIZE": size, "PEERS": ",".join(f"{HOST}:{node.cluster_port}" for node in self.nodes)}
         if "ENGINE_HOST" not in (environment or {}):  # The nodes share this machine.
             common["ENGINE_MEMORY"] = "512MiB" if family == "mongodb" else "128MiB"
@@ -219,6 +221,9 @@ class Cluster:
             node.environment |= common | (environment or {})
         if start:
             self.start()
+
+    def _create_node(self, cluster_name, number, checkout):
+        return Node(self._testbed, cluster_name, f"node{number}", checkout)
 
     def start(self):
         for node in self.nodes:
@@ -447,19 +452,19 @@ def current_commit():
     return run("git", "rev-parse", "--short=8", "HEAD", cwd=CHECKOUT).strip() + "-dirty" * bool(changed)
 
 
-def _signal_trees(pids, number):
-    for pid in process_trees(*pids):
+def send_signal(pids, number):
+    for pid in pids:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, number)
 
 
 def pause_trees(*pids):
     """Stops processes and their descendants. Their connections stay open, but nothing answers on them."""
-    _signal_trees(pids, signal.SIGSTOP)
+    send_signal(process_trees(*pids), signal.SIGSTOP)
 
 
 def kill_trees(*pids, while_paused=lambda: None):
     """Kills processes and their descendants. Pauses them first, so that none can react to the end of another."""
     pause_trees(*pids)
     while_paused()
-    _signal_trees(pids, signal.SIGKILL)
+    send_signal(process_trees(*pids), signal.SIGKILL)

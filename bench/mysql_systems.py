@@ -62,6 +62,22 @@ class SemiSync:
                 raise RuntimeError(f"{replica.name} did not catch up")
 
 
+def galera_options(name, members, group, incremental, snapshot):
+    """The last three arguments are the node's addresses for the group, and for the two kinds of state transfer."""
+    return ["--skip-log-bin", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-slave-threads=4",
+            f"--wsrep-provider={GALERA_LIBRARY}", f"--wsrep-cluster-address=gcomm://{','.join(members)}",
+            f"--wsrep-node-address={group}", f"--wsrep-node-name={name}",
+            f"--wsrep-provider-options=gmcast.listen_addr=tcp://{group};ist.recv_addr={incremental}",
+            f"--wsrep-sst-receive-address={snapshot}"]
+
+
+def galera_proxy(testbed, servers):
+    """Sends all clients to the first server that is up. `servers` maps names to addresses."""
+    return HAProxy(testbed, ["option mysql-check user haproxy post-41", HAProxy.CHECKS, *(
+        f"server {name} {address}{' backup' if position else ''}"
+        for position, (name, address) in enumerate(servers.items()))])
+
+
 class Galera:
     """Three durable nodes without a binlog, with Galera's default timing. HAProxy sends all clients to one node."""
 
@@ -73,9 +89,7 @@ class Galera:
         for node in self._nodes:
             node.stop()
             self._start(node, *["--wsrep-new-cluster"] * (node is self.leader()))
-        self._proxy = HAProxy(testbed, ["option mysql-check user haproxy post-41", HAProxy.CHECKS, *(
-            f"server {node.name} {HOST}:{node.port}{'' if node is self.leader() else ' backup'}"
-            for node in self._nodes)])
+        self._proxy = galera_proxy(testbed, {node.name: f"{HOST}:{node.port}" for node in self._nodes})
         self.port = self._proxy.port
         self._await_proxy()
 
@@ -83,13 +97,8 @@ class Galera:
         return [server.pid for server in (self._proxy, *self._nodes)]
 
     def _start(self, node, *options):
-        group, incremental, snapshot = self._addresses[node]
-        members = ",".join(addresses[0] for addresses in self._addresses.values())
-        node.start("--skip-log-bin", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-slave-threads=4",
-                   f"--wsrep-provider={GALERA_LIBRARY}", f"--wsrep-cluster-address=gcomm://{members}",
-                   f"--wsrep-node-address={group}", f"--wsrep-node-name={node.name}",
-                   f"--wsrep-provider-options=gmcast.listen_addr=tcp://{group};ist.recv_addr={incremental}",
-                   f"--wsrep-sst-receive-address={snapshot}", *options)
+        members = [addresses[0] for addresses in self._addresses.values()]
+        node.start(*galera_options(node.name, members, *self._addresses[node]), *options)
         self._testbed.wait_for(node.name, lambda: status(node.port, "wsrep_local_state_comment") == "Synced")
 
     def _await_proxy(self):

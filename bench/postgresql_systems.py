@@ -22,7 +22,7 @@ PATRONI_LOOP_SECONDS = 10
 # Patroni copies these settings from Shared DB's engine, because they affect the cost of a write.
 SHARED_SETTINGS = ("shared_buffers", "max_wal_size", "checkpoint_timeout", "wal_compression", "wal_log_hints",
                    "wal_level", "wal_keep_size", "max_connections", "shared_preload_libraries")
-ACCESS_RULES = [f"host {database} all {HOST}/32 scram-sha-256" for database in ("all", "replication")]
+ACCESS_RULES = [f"host {database} all all scram-sha-256" for database in ("all", "replication")]
 
 
 def connection_string(*ports):
@@ -78,19 +78,19 @@ class SharedDb(Cluster):
 class PatroniNode:
     """A Patroni process and its PostgreSQL server. The timing has Patroni's defaults."""
 
-    def __init__(self, testbed, name, programs, settings, etcd_port):
-        self.name, self.port, self.api_port = name, testbed.next_port(), testbed.next_port()
+    def __init__(self, testbed, name, programs, settings, etcd_address, host=HOST):
+        self.name, self.host, self.port, self.api_port = name, host, testbed.next_port(), testbed.next_port()
         self._testbed, self._process = testbed, None
         self._directory, self._options = unprivileged_directory(testbed, name)
         self._options["env"]["PATRONI_CONFIGURATION"] = json.dumps({
-            "scope": "bench", "name": name, "etcd3": {"host": f"{HOST}:{etcd_port}"}, "watchdog": {"mode": "off"},
-            "restapi": {"listen": f"{HOST}:{self.api_port}", "connect_address": f"{HOST}:{self.api_port}"},
+            "scope": "bench", "name": name, "etcd3": {"host": etcd_address}, "watchdog": {"mode": "off"},
+            "restapi": {"listen": f"{host}:{self.api_port}", "connect_address": f"{host}:{self.api_port}"},
             "bootstrap": {
                 "dcs": {"synchronous_mode": True, "synchronous_mode_strict": True,
                         "postgresql": {"parameters": settings}},
                 "initdb": ["data-checksums", {"locale": "C.UTF-8"}, {"encoding": "UTF8"}]},
             "postgresql": {
-                "listen": f"{HOST}:{self.port}", "connect_address": f"{HOST}:{self.port}", "bin_dir": str(programs),
+                "listen": f"{host}:{self.port}", "connect_address": f"{host}:{self.port}", "bin_dir": str(programs),
                 "data_dir": str(self._directory / "data"), "use_pg_rewind": True, "pg_hba": ACCESS_RULES,
                 "basebackup": {"checkpoint": "fast"},
                 "parameters": {"unix_socket_directories": str(self._directory)},
@@ -119,7 +119,7 @@ class PatroniNode:
 
     def has_role(self, role):
         try:
-            urllib.request.urlopen(f"http://{HOST}:{self.api_port}/{role}", timeout=60).close()
+            urllib.request.urlopen(f"http://{self.host}:{self.api_port}/{role}", timeout=60).close()
             return True
         except OSError:
             return False
@@ -131,16 +131,18 @@ class Patroni:
     Two choices favor Patroni: the single etcd server never fails, and HAProxy checks the nodes every second.
     """
 
+    ETCD_HOST = HOST
+
     def __init__(self, testbed, programs, settings):
-        self._testbed, etcd_port = testbed, testbed.next_port()
-        self._etcd = self._start_etcd(etcd_port)
-        self.nodes = [PatroniNode(testbed, f"patroni{number}", programs, settings, etcd_port) for number in (1, 2, 3)]
+        self._testbed, etcd_address = testbed, f"{self.ETCD_HOST}:{testbed.next_port()}"
+        self._etcd = self._start_etcd(etcd_address)
+        self.nodes = [self._create_node(number, programs, settings, etcd_address) for number in (1, 2, 3)]
         for node in self.nodes:
             node.start()
             testbed.callback(node.stop)  # before etcd, for which Patroni would wait
             self.leader()
         self._proxy = HAProxy(testbed, ["option httpchk GET /primary", HAProxy.CHECKS, *(
-            f"server {node.name} {HOST}:{node.port} port {node.api_port}" for node in self.nodes)])
+            f"server {node.name} {node.host}:{node.port} port {node.api_port}" for node in self.nodes)])
         self.port = self._proxy.port
         self.wait_until_ready()
         require_equal_settings("Patroni", engine_settings(self.port), settings)
@@ -148,8 +150,11 @@ class Patroni:
     def pids(self):
         return [self._proxy.pid, self._etcd.pid, *(pid for node in self.nodes for pid in (node.pid, node.engine_pid))]
 
-    def _start_etcd(self, port):
-        client_url, peer_url = f"http://{HOST}:{port}", f"http://{HOST}:{self._testbed.next_port()}"
+    def _create_node(self, number, *arguments):
+        return PatroniNode(self._testbed, f"patroni{number}", *arguments)
+
+    def _start_etcd(self, address):
+        client_url, peer_url = f"http://{address}", f"http://{HOST}:{self._testbed.next_port()}"
         return self._testbed.spawn("etcd", [
             "etcd", "--data-dir", self._testbed.directory / "etcd", "--listen-client-urls", client_url,
             "--advertise-client-urls", client_url, "--listen-peer-urls", peer_url])
@@ -161,8 +166,11 @@ class Patroni:
     def leader(self):
         return self._node_with("primary")
 
+    def is_healthy(self):
+        return standby_states(self.port) == ["async", "sync"]
+
     def wait_until_ready(self):
-        self._testbed.wait_for("Patroni", lambda: standby_states(self.port) == ["async", "sync"], interval=0.5)
+        self._testbed.wait_for("Patroni", self.is_healthy, interval=0.5)
         self._node_with("synchronous")
 
     def recover(self, lost):
@@ -173,11 +181,11 @@ class Patroni:
         wait_for_replay(self._testbed, self.port)
 
 
-def _complete(connection):
+def complete(connection, timeout=CLIENT_TIMEOUT_SECONDS):
     """Waits for the current operation. Unlike a blocking connection, it gives up on a silent server."""
     while (state := connection.poll()) != psycopg2.extensions.POLL_OK:
         reading = state == psycopg2.extensions.POLL_READ
-        if not any(select.select([connection] * reading, [connection] * (not reading), [], CLIENT_TIMEOUT_SECONDS)):
+        if not any(select.select([connection] * reading, [connection] * (not reading), [], timeout)):
             raise psycopg2.OperationalError("the server does not answer")
 
 
@@ -185,10 +193,10 @@ def _complete(connection):
 def writer(port):
     def insert(key):
         cursor.execute("INSERT INTO writes VALUES (%s)", [key])
-        _complete(connection)
+        complete(connection)
 
     with contextlib.closing(psycopg2.connect(connection_string(port), async_=True)) as connection:
-        _complete(connection)
+        complete(connection)
         cursor = connection.cursor()
         yield insert
 

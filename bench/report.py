@@ -3,13 +3,14 @@
 
 Each benchmark does this after a run with --publish. Run this program after you have edited or merged a data file.
 """
+import fcntl
 import textwrap
 from statistics import geometric_mean, median
 
 import results
 from disk import LOCAL, SLOW
 from harness import BENCH, CHECKOUT
-from results import FAILOVER, PAGE_TIME, RATIO, ROUND_TRIPS, THROUGHPUT
+from results import FAILOVER, OUTAGES, PAGE_TIME, RATIO, ROUND_TRIPS, THROUGHPUT
 
 KILL, SILENT_LOSS, SWITCHOVER = "crash", "silent loss", "switchover"
 LEADER, FOLLOWER, ONE_SERVER = "Shared DB leader", "Shared DB follower", "One server"
@@ -35,6 +36,25 @@ SYSTEMS = {("mysql", "Semi-sync"): "Semi-synchronous MariaDB",
            ("mongodb", "Replica set"): "MongoDB replica set",
            ("mongodb", LEADER): "**Shared DB, MongoDB**"}
 WITHOUT_FAILOVER = ("Semi-sync", ONE_SERVER)
+OUTAGE_SECONDS = 60
+OUTAGE_SYSTEMS = {"MariaDB": "mysql", "MySQL": "mysql", "PostgreSQL": "postgresql", "MongoDB": "mongodb"}
+OUTAGE_PEERS = {"Galera": "mysql", "Patroni": "postgresql"}
+OUTAGE_ROWS = [(title, f"{case}:{OUTAGE_SECONDS}", metric) for title, case, metric in (
+    ("The leader crashes", "crash:leader", "pause_s"),
+    ("The network fails, counted from its return", "network-outage:all", "return_s"),
+    ("The leader's machine is lost silently", "lost-machine:leader", "pause_s"),
+    ("Its node starts at a new address, until it serves", "lost-machine:leader", "return_s"),
+    ("The leader's syncs hang", "hanging-syncs:leader", "pause_s"),
+    ("The same, through HAProxy", "hanging-syncs:leader", "haproxy_pause_s"),
+    ("The leader's disk freezes", "frozen-disk:leader", "pause_s"),
+    ("The same, through HAProxy", "frozen-disk:leader", "haproxy_pause_s"),
+    ("Only the disk of the leader's engine freezes", "frozen-engine-disk:leader", "pause_s"),
+    ("The leader's engine answers no login, for new clients", "no-logins:leader", "login_pause_s"),
+    ("`root` uses all connections, for open sessions", "all-connections:leader", "pause_s"),
+    ("The leader cannot send to the followers", "outbound-partition:leader", "pause_s"),
+    ("The leader cannot receive from the followers", "inbound-partition:leader", "pause_s"),
+    ("The leader and one follower lose their link", "partial-partition:leader", "pause_s"))]
+OUTAGE_CASES = {case for _, case, _ in OUTAGE_ROWS}
 
 
 def shown_cases(family):
@@ -74,7 +94,7 @@ class Cells:
     """Formats the published figures for one table, and remembers the ones that it has used."""
 
     def __init__(self):
-        self._files = {name: results.read(name) for name in (THROUGHPUT, FAILOVER, PAGE_TIME, ROUND_TRIPS)}
+        self._files = {name: results.read(name) for name in (THROUGHPUT, FAILOVER, OUTAGES, PAGE_TIME, ROUND_TRIPS)}
         self._used = []
 
     def _find(self, name, *key):
@@ -99,6 +119,12 @@ class Cells:
         if not all(figures):
             return NOT_MEASURED
         return "-".join(dict.fromkeys(map(_rounded, sorted(figure.median for figure in figures)))) + " s"
+
+    def outage(self, family, case, system, metric):
+        if not (figure := self._find(OUTAGES, family, LOCAL, case, system, metric)):
+            return "" if system in OUTAGE_PEERS else NOT_MEASURED
+        lasted = metric != "return_s" and figure.median >= OUTAGE_SECONDS - 1
+        return "Until the repair" if lasted else _rounded(figure.median) + " s"
 
     def writes(self, family, disk, target):
         """Summarizes each round by the geometric mean of the ratios of all write workloads, so that none is omitted."""
@@ -130,6 +156,13 @@ def _systems(cells):
     return _table(header, [[title, *(cells.pause(family, fault, target) for fault in faults),
                             *(cells.writes(family, disk, target) for disk in DISKS)]
                            for (family, target), title in SYSTEMS.items()])
+
+
+def _outages(cells):
+    systems = OUTAGE_SYSTEMS | OUTAGE_PEERS
+    return _table(["Fault", *systems],
+                  [[title, *(cells.outage(family, case, system, metric) for system, family in systems.items())]
+                   for title, case, metric in OUTAGE_ROWS])
 
 
 def _throughput(cells):
@@ -170,17 +203,24 @@ def _fill(page, tables):
 
 
 def write_pages():
-    _fill(BENCH / "README.md", {"systems": _systems, "throughput": _throughput, "page time": _page_time,
-                                "round trips": _round_trips})
+    _fill(BENCH / "README.md", {"systems": _systems, "outages": _outages, "throughput": _throughput,
+                                "page time": _page_time, "round trips": _round_trips})
     _fill(CHECKOUT / "README.md", {"benchmark": _systems})
 
 
-def deliver(name, figures, publish):
-    """Prints the figures of a run. Publishing also stores them in the named data file, and rewrites the pages."""
-    print_figures(figures)
-    if publish:
+def publish(name, figures):
+    """Stores figures in the named data file, and rewrites the pages. Concurrent runs take turns."""
+    with open(__file__) as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
         results.store(name, figures)
         write_pages()
+
+
+def deliver(name, figures, publishes):
+    """Prints the figures of a run, and publishes them on request."""
+    print_figures(figures)
+    if publishes:
+        publish(name, figures)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ from statistics import median
 from harness import BENCH
 
 THROUGHPUT, FAILOVER, PAGE_TIME, ROUND_TRIPS = "throughput", "failover", "page-time", "round-trips"
+OUTAGES = "outages"
 RATIO = "ratio"  # the metric that compares a target with its reference within each round
 
 

@@ -3,7 +3,7 @@
  *
  * DELAY_FILE names a file that holds the delay in microseconds, as one native int. Each process maps that file, so a
  * change takes effect in all processes at once. The path is compiled in, because the operator removes unknown variables
- * from the environment of its engine.
+ * from the environment of its engine. While the delay is negative, no sync returns.
  *
  * A write to a file that is open with O_DSYNC or O_SYNC counts as a sync. O_DIRECT alone and sync_file_range do not
  * make data durable, so they have no delay.
@@ -37,11 +37,18 @@ static int is_synchronous(int fd) {
     return flags >= 0 && flags & O_DSYNC; /* O_SYNC includes this bit. */
 }
 
-static void delay(void) {
-    int duration = *microseconds;
+static void sleep_for(int duration) {
     struct timespec left = {duration / 1000000, duration % 1000000 * 1000L};
     while (clock_nanosleep(CLOCK_MONOTONIC, 0, &left, &left) == EINTR) {
     }
+}
+
+static void delay(void) {
+    int duration;
+    while ((duration = *microseconds) < 0) {
+        sleep_for(10000);
+    }
+    sleep_for(duration);
 }
 
 /* Defines a function that waits if the call is a sync, and then calls the C library's function of the same name. */

@@ -15,7 +15,7 @@ jobs:
       matrix:
         stage: [simulation, mariadb, mariadb-copies, postgresql, mongodb, mysql-features, mysql-nodes, mysql-faults,
                 mysql-copies, random, random-postgres, chaos, soak, drills, examples, compat, applications, conformance,
-                upgrade, containers, compose]
+                outages-mariadb, outages-mysql, outages-postgresql, outages-mongodb, upgrade, containers, compose]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
