@@ -233,6 +233,3 @@ FAULTS = {fault.name: fault for fault in [
     Fault("slow-cpu", starve_cpu, Damage.NONE, NO_ALARM | {"pause_s": 15}, targets=(ALL,)),
     Fault("shared-frozen-disks", freeze_disks, Damage.NONE, ONE_FAILOVER | {"return_s": 15}, targets=(ALL,)),
 ]}
-
-# The higher limits that an engine's own timers require. A MongoDB secondary leaves a frozen source only after 30 s.
-ENGINE_LIMITS = {("MongoDB", "frozen-engine-disk"): _pauses(45) | {"statement_s": 45, "status_s": 20}}

@@ -50,6 +50,12 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     /** The engine allocates journal files of 100 MB in advance. */
     private static final long MIN_FREE_BYTES = 300L << 20;
 
+    /**
+     * A secondary leaves its source when that one is this far behind another member. Until then, a former primary with
+     * a frozen disk holds up all majority commits. The engine's default is 30.
+     */
+    private static final int MAX_SYNC_SOURCE_LAG_SECONDS = 3;
+
     private static final Pattern RESERVED_OPTIONS =
             Pattern.compile("dbpath|port|bind-ip.*|replset|keyfile|config.*|fork|noauth"
                     + "|transitiontoauth|clusterauthmode|tls.*|ssl.*"
@@ -163,7 +169,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         List<String> options = new ArrayList<>(List.of(
                 "--replSet=" + ReplicaSetConfig.SET_NAME,
                 "--bind_ip=127.0.0.1," + socket(),
-                "--config=" + writeExemptions(),
+                "--config=" + writeConfigFile(),
                 // The leader of the log chooses the successor of a primary that steps down.
                 "--setParameter=enableElectionHandoff=false"));
         if (proxySocket().isPresent()) {
@@ -178,13 +184,15 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     }
 
     /**
-     * Exempts the operator and the other members from the connection limit, and returns the configuration file. No
-     * option can express this setting. The members' socket is exempt only if the clients have their own.
+     * Writes the settings that cannot be options, and returns the file. No option exempts the operator and the other
+     * members from the connection limit. The members' socket is exempt only if the clients have their own. The default
+     * of a parameter belongs here too, because the engine refuses a parameter that its options name twice.
      */
-    private Path writeExemptions() throws IOException {
+    private Path writeConfigFile() throws IOException {
         List<String> exempt = new ArrayList<>(List.of("127.0.0.1/32"));
         proxySocket().ifPresent(unused -> exempt.add(socket().toString()));
-        Document settings = new Document("net", new Document("maxIncomingConnectionsOverride", exempt));
+        Document settings = new Document("net", new Document("maxIncomingConnectionsOverride", exempt))
+                .append("setParameter", new Document("maxSyncSourceLagSecs", MAX_SYNC_SOURCE_LAG_SECONDS));
         return Files.writeString(home.directory().resolve("engine.conf"), settings.toJson());
     }
 
