@@ -233,3 +233,6 @@ FAULTS = {fault.name: fault for fault in [
     Fault("slow-cpu", starve_cpu, Damage.NONE, NO_ALARM | {"pause_s": 15}, targets=(ALL,)),
     Fault("shared-frozen-disks", freeze_disks, Damage.NONE, ONE_FAILOVER | {"return_s": 15}, targets=(ALL,)),
 ]}
+
+# The higher limits that an engine requires. MongoDB works from its cache for some seconds after its disk has frozen.
+ENGINE_LIMITS = {("MongoDB", "frozen-engine-disk"): {"status_s": 20}}

@@ -23,7 +23,7 @@ from disk import LOCAL
 from harness import CHECKOUT, Testbed, current_commit, say
 from machines import Machine, Network, make_mounts_private
 from outage_clients import Ledger, Workload
-from outage_faults import ALL, EVERY_FAULT, FAULTS, FOLLOWER, LEADER, Fault
+from outage_faults import ALL, ENGINE_LIMITS, EVERY_FAULT, FAULTS, FOLLOWER, LEADER, Fault
 from outage_systems import ENGINES, PEER_FAULTS, PEERS, start_system
 
 SYSTEMS = {name.lower(): name for name in (*ENGINES, *PEERS)}
@@ -161,8 +161,8 @@ class Installation:
                           "restarts": len(self.system.process_ids() - processes)}
 
 
-def exceeded_limits(case, metrics):
-    limits = EVERY_FAULT | case.fault.limits
+def exceeded_limits(name, case, metrics):
+    limits = EVERY_FAULT | case.fault.limits | ENGINE_LIMITS.get((name, case.fault.name), {})
     return [f"{metric}: {metrics[metric]:.3g} (expected: at most {limit})"
             for metric, limit in limits.items() if metrics[metric] > limit]
 
@@ -195,7 +195,7 @@ def run_cases(name, options):
                 if options.publish:
                     publish(name, installation, case, metrics, options)
                 if name not in PEERS:
-                    yield from (f"{name} {case}: {problem}" for problem in exceeded_limits(case, metrics))
+                    yield from (f"{name} {case}: {problem}" for problem in exceeded_limits(name, case, metrics))
 
 
 def select_cases(name, options):
