@@ -61,6 +61,9 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     /** The delay before another node is queried too. A healthy engine responds within a few milliseconds. */
     private static final int FALLBACK_DELAY_MILLIS = 500;
 
+    /** Limits the wait of a client. The timeout of a query has no effect while the engine's disk hangs. */
+    private static final int DEADLINE_SECONDS = 10;
+
     private static final ErrPacket LOOKUP_UNAVAILABLE = new ErrPacket(
             1290,
             "HY000",
@@ -207,7 +210,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         });
         CompletableFuture.delayedExecutor(FALLBACK_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(startRemoteLookup);
-        return result;
+        return result.orTimeout(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
     /**
@@ -267,7 +270,8 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
 
     private CompletionStage<Boolean> checkAsync(PrivilegeCheck check) {
         try {
-            return CompletableFuture.supplyAsync(() -> passes(check), executor);
+            return CompletableFuture.supplyAsync(() -> passes(check), executor)
+                    .completeOnTimeout(false, DEADLINE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(false);
         }
@@ -307,7 +311,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                 return privileges(connection, account);
             }
         });
-        return result;
+        return result.orTimeout(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
     private static Set<String> privileges(Connection connection, Account account) throws SQLException {

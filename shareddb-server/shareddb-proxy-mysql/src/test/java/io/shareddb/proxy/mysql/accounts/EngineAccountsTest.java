@@ -8,11 +8,16 @@ import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.testing.Tags;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +71,19 @@ class EngineAccountsTest {
         accounts.close();
 
         assertGrantsNothing(accounts);
+    }
+
+    @Test
+    @Tag(Tags.SLOW)
+    void loginFailsWhileEveryLookupHangs() {
+        CompletableFuture<List<AccountReader.Account>> answer = new CompletableFuture<>();
+        try (EngineAccounts accounts = new EngineAccounts(user -> true, Optional::empty, user -> answer.join())) {
+            assertThat(accounts.find("root", InetAddress.getLoopbackAddress()))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("cannot check the login");
+            answer.complete(List.of());
+        }
     }
 
     private static void assertGrantsNothing(Accounts accounts) {
