@@ -21,6 +21,8 @@ NO_ALARM = {"elections": 0, "restarts": 0}
 # A node that waits for a sync is silent, so another node may begin an election before it meets its own frozen disk.
 # That election ends after the repair. It can take several terms, and the former leader's engine may need a reseed.
 ONE_FAILOVER = {"elections": 4, "restarts": 2}
+# If all disks hang, the leader fences itself after about 20 s. A statement can then wait 10 s for another leader.
+LATE_FENCE = {"statement_s": 33}
 
 
 def _pauses(seconds):
@@ -231,7 +233,8 @@ FAULTS = {fault.name: fault for fault in [
     Fault("distant-nodes", delay_packets, Damage.NONE, NO_ALARM | {"pause_s": 15}, targets=(ALL,)),
     Fault("slow-syncs", slow_syncs, Damage.NONE, NO_ALARM | {"pause_s": 15}, targets=(LEADER, ALL)),
     Fault("slow-cpu", starve_cpu, Damage.NONE, NO_ALARM | {"pause_s": 15}, targets=(ALL,)),
-    Fault("shared-frozen-disks", freeze_disks, Damage.NONE, ONE_FAILOVER | {"return_s": 15}, targets=(ALL,)),
+    Fault("shared-frozen-disks", freeze_disks, Damage.NONE, ONE_FAILOVER | LATE_FENCE | {"return_s": 15},
+          targets=(ALL,)),
 ]}
 
 # The higher limits that an engine requires. MongoDB works from its cache for some seconds after its disk has frozen.
