@@ -1,12 +1,13 @@
 package io.shareddb.engine.snapshot;
 
+import io.shareddb.log.io.SparseFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -52,7 +53,8 @@ public final class FilesReader {
     }
 
     /**
-     * Creates the files. They are complete when this method returns, but have not been synced to disk.
+     * Creates the files, with the holes of a {@link SparseFile}. They are complete when this method returns, but have
+     * not been synced to disk.
      *
      * @param folder an existing, empty directory
      * @param progress receives the number of file bytes written so far
@@ -66,8 +68,7 @@ public final class FilesReader {
         int type = block.read();
         for (int i = 0; i < header.files().size(); i++) {
             FilesHeader.Entry file = header.files().get(i);
-            try (RandomAccessFile target =
-                    new RandomAccessFile(resolveInside(folder, file.name()).toFile(), "rw")) {
+            try (SparseFile target = new SparseFile(resolveInside(folder, file.name()))) {
                 target.setLength(file.bytes());
                 while (type == FilesWriter.CHUNK && consumeFileIndex(block, i)) {
                     long offset = block.readLong();
@@ -76,8 +77,7 @@ public final class FilesReader {
                         throw new SnapshotFormatException("chunk at offset " + offset + " of " + bytes.length
                                 + " bytes lies outside " + file.name() + ", whose size is " + file.bytes());
                     }
-                    target.seek(offset);
-                    target.write(bytes);
+                    target.write(offset, ByteBuffer.wrap(bytes));
                     progress.onProgress(bytesDone + offset + bytes.length);
                     block = readBlock();
                     type = block.read();

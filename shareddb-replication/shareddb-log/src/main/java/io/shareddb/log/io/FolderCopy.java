@@ -5,13 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Copies a large directory and reports the progress. Stateless. */
+/** Copies a large directory, with the holes of a {@link SparseFile}, and reports the progress. Stateless. */
 public final class FolderCopy {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int MAX_READS = 20;
@@ -43,7 +45,7 @@ public final class FolderCopy {
          * Reports the progress after each chunk.
          *
          * @param copiedBytes the number of bytes copied so far
-         * @param totalBytes the size of the source directory in bytes when the copy started
+         * @param totalBytes the size of the source directory, or of the listed files, in bytes when the copy started
          */
         void onProgress(long copiedBytes, long totalBytes) throws IOException;
     }
@@ -71,14 +73,15 @@ public final class FolderCopy {
         return bytes[0];
     }
 
-    /** Copies the directory to {@code target}, which must lack the selected files. The copy is not synced. */
-    public static void copy(Path source, Path target, Filter filter, Verifier verifier, Progress progress)
+    /**
+     * Copies the directory to {@code target}, which must lack the selected files. The copy is not synced.
+     *
+     * @return the number of bytes copied
+     */
+    public static long copy(Path source, Path target, Filter filter, Verifier verifier, Progress progress)
             throws IOException {
-        long totalBytes = totalBytes(source);
-        ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
+        Copier copier = new Copier(source, target, verifier, progress, totalBytes(source));
         Files.walkFileTree(source, new SimpleFileVisitor<>() {
-            private long copiedBytes;
-
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
                     throws IOException {
@@ -96,34 +99,74 @@ public final class FolderCopy {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Path relative = source.relativize(file);
-                if (!filter.accept(relative)) {
-                    return FileVisitResult.CONTINUE;
-                }
-                if (!attributes.isRegularFile()) {
-                    throw new IOException(
-                            file + " is not a regular file (expected: only regular files in the data directory)");
-                }
-                try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ);
-                        FileChannel out = FileChannel.open(
-                                target.resolve(relative), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                    while (in.read(chunk.clear()) >= 0) {
-                        long offset = out.position();
-                        for (int reads = 1; !verifier.isIntact(relative, offset, chunk.flip()); reads++) {
-                            if (reads == MAX_READS) {
-                                throw new IOException(file + " has a wrong checksum after byte " + offset);
-                            }
-                            LockSupport.parkNanos(RETRY_NANOS);
-                            in.position(offset).read(chunk.clear());
-                        }
-                        copiedBytes += chunk.remaining();
-                        while (chunk.hasRemaining()) {
-                            out.write(chunk);
-                        }
-                        progress.onProgress(copiedBytes, totalBytes);
-                    }
+                if (filter.accept(relative)) {
+                    copier.copy(relative);
                 }
                 return FileVisitResult.CONTINUE;
             }
         });
+        return copier.copiedBytes;
+    }
+
+    /**
+     * Copies some files without visiting the rest of the directory. Their folders must exist in {@code target}.
+     *
+     * @param files paths relative to {@code source}
+     */
+    public static void copyFiles(Path source, Path target, List<Path> files, Verifier verifier, Progress progress)
+            throws IOException {
+        long totalBytes = 0;
+        for (Path file : files) {
+            totalBytes += Files.size(source.resolve(file));
+        }
+        Copier copier = new Copier(source, target, verifier, progress, totalBytes);
+        for (Path file : files) {
+            copier.copy(file);
+        }
+    }
+
+    /** Copies the files of one call. Not thread-safe. */
+    private static final class Copier {
+        private final Path source;
+        private final Path target;
+        private final Verifier verifier;
+        private final Progress progress;
+        private final long totalBytes;
+        private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
+        private long copiedBytes;
+
+        Copier(Path source, Path target, Verifier verifier, Progress progress, long totalBytes) {
+            this.source = source;
+            this.target = target;
+            this.verifier = verifier;
+            this.progress = progress;
+            this.totalBytes = totalBytes;
+        }
+
+        void copy(Path relative) throws IOException {
+            Path file = source.resolve(relative);
+            if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                throw new IOException(
+                        file + " is not a regular file (expected: only regular files in the data directory)");
+            }
+            try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ);
+                    SparseFile out = new SparseFile(target.resolve(relative))) {
+                long offset = 0;
+                while (in.read(chunk.clear(), offset) >= 0) {
+                    for (int reads = 1; !verifier.isIntact(relative, offset, chunk.flip()); reads++) {
+                        if (reads == MAX_READS) {
+                            throw new IOException(file + " has a wrong checksum after byte " + offset);
+                        }
+                        LockSupport.parkNanos(RETRY_NANOS);
+                        in.read(chunk.clear(), offset);
+                    }
+                    out.write(offset, chunk);
+                    offset += chunk.remaining();
+                    copiedBytes += chunk.remaining();
+                    progress.onProgress(copiedBytes, totalBytes);
+                }
+                out.setLength(offset);
+            }
+        }
     }
 }

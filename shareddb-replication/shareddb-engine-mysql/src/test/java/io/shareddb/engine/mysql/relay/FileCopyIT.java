@@ -13,6 +13,7 @@ import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.testing.Depth;
+import io.shareddb.testing.DiskUsage;
 import io.shareddb.testing.Tags;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -236,6 +237,33 @@ class FileCopyIT {
                 }
                 assertThat(change.get()).isTrue();
             }
+        }
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void pageCompressedTableStaysSparse() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            run(
+                    leader,
+                    "CREATE DATABASE shop",
+                    "CREATE TABLE shop.t (id INT PRIMARY KEY AUTO_INCREMENT, line TEXT) "
+                            + (EngineUnderTest.isMySql() ? "COMPRESSION='zlib'" : "PAGE_COMPRESSED=1"),
+                    "INSERT INTO shop.t (line) VALUES (REPEAT('line', 250))");
+            for (int i = 0; i < 13; i++) {
+                run(leader, "INSERT INTO shop.t (line) SELECT line FROM shop.t");
+            }
+            run(leader, "FLUSH LOCAL TABLES shop.t FOR EXPORT");
+
+            TestEngine target = fixture.engine(directory.resolve("c"));
+            load(target, copyWhile(leader, () -> {}));
+
+            long original = DiskUsage.bytes(directory.resolve("a/data/shop/t.ibd"));
+            assertThat(DiskUsage.bytes(directory.resolve("c/data/shop/t.ibd")))
+                    .isLessThan(original * 5 / 4)
+                    .isLessThan(8192 * 1000 / 2);
+            assertThat(checksums(target)).isEqualTo(checksums(leader));
         }
     }
 
