@@ -267,6 +267,33 @@ class FileCopyIT {
         }
     }
 
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.NIGHTLY)
+    void logTablesArriveEmptyAndUsable() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            String enableLogs = "SET GLOBAL log_output='TABLE', general_log=1, slow_query_log=1, long_query_time=0";
+            leader.execute(enableLogs);
+            createSchema(leader);
+
+            TestEngine target = fixture.engine(directory.resolve("c"));
+            load(target, copyWhile(leader, () -> {}));
+
+            List<String> tables = List.of("mysql.general_log", "mysql.slow_log");
+            for (String table : tables) {
+                assertThat(leader.queryValue("SELECT COUNT(*) FROM " + table)).isNotEqualTo("0");
+                assertThat(target.query("SELECT * FROM " + table)).isEmpty();
+                assertThat(target.query("CHECK TABLE " + table))
+                        .containsExactly(List.of(table, "check", "status", "OK"));
+            }
+            target.execute(enableLogs, "SET SESSION long_query_time=0", "DO 1");
+            for (String table : tables) {
+                assertThat(target.query("SELECT * FROM " + table)).isNotEmpty();
+            }
+        }
+    }
+
     /** Runs {@code step} whenever the copier reports its progress. */
     private Path copyWhile(TestEngine donor, Executable step) throws Exception {
         Path snapshot = directory.resolve("copy");

@@ -13,10 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Copies the data files while the engine writes, as {@code mariadb-backup} does. The copied pages have different ages,
@@ -32,6 +35,8 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
     private static final int LOCK_TIMEOUT_SECONDS = 5; // If DDL runs longer, a logical snapshot can be used.
     private static final int COMMIT_TIMEOUT_SECONDS = 2;
     private static final int POLL_MILLIS = 100;
+
+    private static final Pattern COPIED_LAST = Pattern.compile("aria_log[^/]*|mysql/[^/]*(?<!\\.ibd)");
 
     /** Finds a client that has waited too long for a kind of lock that the copy holds. */
     private static final String WAITING_CLIENT_QUERY = "SELECT 1 FROM information_schema.processlist WHERE time >= 5"
@@ -116,10 +121,17 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
                             new SnapshotProgress("copying files", Math.min(99, 100.0 * bytes / totalBytes), 0, bytes));
                 }
             };
-            FolderCopy.copy(data, target, file -> filter.accept(file) && !isCopiedLast(file), pages, poll);
+            long copied =
+                    FolderCopy.copy(data, target, file -> filter.accept(file) && !isCopiedLast(file), pages, poll);
+            LogTables.createEmpty(data, target);
             session.execute("SET SESSION lock_wait_timeout=" + COMMIT_TIMEOUT_SECONDS);
             session.execute("BACKUP STAGE BLOCK_COMMIT");
-            FolderCopy.copy(data, target, MariaDbDataDirectoryCopier::isCopiedLast, pages, poll);
+            FolderCopy.copyFiles(
+                    data,
+                    target,
+                    listCopiedLast(data),
+                    pages,
+                    (bytes, totalBytes) -> poll.onProgress(copied + bytes, copied + totalBytes));
             long endLsn = flushRedoLog(session);
             // A follower's position is in the copy. A leader's position is only in its binlog.
             MariaDbPosition position = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"));
@@ -131,7 +143,18 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
 
     /** Selects Aria's log and the system tables outside InnoDB, which can change until commits are blocked. */
     private static boolean isCopiedLast(Path file) {
-        return file.toString().matches("aria_log[^/]*|mysql/.*(?<!\\.ibd)");
+        return COPIED_LAST.matcher(file.toString()).matches() && !LogTables.owns(file);
+    }
+
+    /** Reads no directory of a client's database, so that commits wait equally long for any number of tables. */
+    private static List<Path> listCopiedLast(Path data) throws IOException {
+        try (Stream<Path> top = Files.list(data);
+                Stream<Path> system = Files.list(data.resolve("mysql"))) {
+            return Stream.concat(top, system)
+                    .map(data::relativize)
+                    .filter(MariaDbDataDirectoryCopier::isCopiedLast)
+                    .toList();
+        }
     }
 
     /** Returns the current log sequence number, once the engine has written its redo log up to it. */
@@ -170,7 +193,39 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
             if (name.endsWith(".isl")) {
                 throw new IOException("the table of " + name + " is stored outside the data directory");
             }
-            return !LOCAL_FILES.contains(name) && logPrefixes.stream().noneMatch(name::startsWith);
+            return !LOCAL_FILES.contains(name)
+                    && !LogTables.holdsCsvRows(file)
+                    && logPrefixes.stream().noneMatch(name::startsWith);
         };
+    }
+
+    /**
+     * The tables of the general log and the slow query log. They describe only the donor and can be large, so the copy
+     * gets them empty. A log table with another storage engine than CSV is copied before commits are blocked.
+     */
+    private static final class LogTables {
+        private static final List<String> NAMES = List.of("mysql/general_log", "mysql/slow_log");
+
+        /** The state of an empty, closed CSV table: a magic byte, a version, four 64-bit counters and a crash flag. */
+        private static final byte[] EMPTY_STATE = Arrays.copyOf(new byte[] {(byte) 0xfe, 1}, 35);
+
+        private LogTables() {}
+
+        static boolean owns(Path file) {
+            return NAMES.stream().anyMatch(name -> file.toString().startsWith(name + "."));
+        }
+
+        static boolean holdsCsvRows(Path file) {
+            return owns(file) && file.toString().matches(".*\\.CS[VM]");
+        }
+
+        static void createEmpty(Path data, Path target) throws IOException {
+            for (String name : NAMES) {
+                if (Files.exists(data.resolve(name + ".CSV"))) {
+                    Files.createFile(target.resolve(name + ".CSV"));
+                    Files.write(target.resolve(name + ".CSM"), EMPTY_STATE);
+                }
+            }
+        }
     }
 }
