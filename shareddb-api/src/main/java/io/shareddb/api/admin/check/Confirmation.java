@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.shareddb.api.admin.check.ConfirmationAttempts.Subject;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Operation;
@@ -11,9 +12,7 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.io.FailureText;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -26,21 +25,16 @@ import org.slf4j.LoggerFactory;
 final class Confirmation {
     private static final Logger log = LoggerFactory.getLogger(Confirmation.class);
 
-    /** A table that cannot be compared this often is copied instead, such as a MyISAM table that keeps changing. */
-    private static final int MAX_INCONCLUSIVE = 10;
-
     private enum Outcome {
         CONFIRMED,
         UNDECIDED,
         NEEDS_COPY
     }
 
-    private record Attempt(String node, long seq) {}
-
     private final SelfCheck check;
     private final ClusterMonitor monitor;
     private final OperationRegistry operations;
-    private final Map<Attempt, Integer> inconclusive = new HashMap<>();
+    private final ConfirmationAttempts attempts = new ConfirmationAttempts();
 
     Confirmation(SelfCheck check, ClusterMonitor monitor, OperationRegistry operations) {
         this.check = check;
@@ -54,8 +48,8 @@ final class Confirmation {
                         .filter(NodeView::awaitsConfirmation)
                         .toList()
                 : List.of();
+        attempts.retain(followers.stream().map(NodeView::id).collect(Collectors.toSet()));
         if (followers.isEmpty()) {
-            inconclusive.clear();
             return;
         }
         try {
@@ -70,10 +64,7 @@ final class Confirmation {
                 }
             }
             // The voters reseed one at a time, so that the rest keep their data if the leader is lost.
-            if (!differing.isEmpty()
-                    && monitor.view().nodes().stream()
-                            .filter(Confirmation::isVoter)
-                            .noneMatch(node -> node.hasState(NodeState.RESEEDING))) {
+            if (!differing.isEmpty() && !isVoterReseeding()) {
                 reseed(differing.stream()
                         .filter(Confirmation::isVoter)
                         .findFirst()
@@ -94,6 +85,10 @@ final class Confirmation {
         }
     }
 
+    private boolean isVoterReseeding() {
+        return monitor.view().nodes().stream().anyMatch(node -> isVoter(node) && node.hasState(NodeState.RESEEDING));
+    }
+
     private static boolean isVoter(NodeView node) {
         return Boolean.TRUE.equals(node.votes());
     }
@@ -102,6 +97,10 @@ final class Confirmation {
         Pending pending = check.runOn(follower, new Step.ListUnconfirmed(), new TypeReference<>() {});
         if (pending.tables().isEmpty()) {
             return Outcome.CONFIRMED;
+        }
+        Subject subject = new Subject(follower.id(), pending.seq());
+        if (!attempts.isDue(subject, isVoterReseeding())) {
+            return Outcome.UNDECIDED;
         }
         CheckScope scope = new CheckScope(
                 pending.tables().stream().map(CheckScope::rowsKey).collect(Collectors.toSet()));
@@ -112,11 +111,11 @@ final class Confirmation {
             return Outcome.UNDECIDED; // The follower has failed, or is still executing the statement.
         }
         if (!report.differences().isEmpty()) {
+            attempts.recordDifference(subject);
             return Outcome.NEEDS_COPY;
         }
         if (report.skipped().stream().anyMatch(skipped -> !skipped.kind().equals("node"))) {
-            int attempts = inconclusive.merge(new Attempt(follower.id(), pending.seq()), 1, Integer::sum);
-            return attempts < MAX_INCONCLUSIVE ? Outcome.UNDECIDED : Outcome.NEEDS_COPY;
+            return attempts.recordInconclusive(subject) ? Outcome.NEEDS_COPY : Outcome.UNDECIDED;
         }
         if (!check.runOn(follower, new Step.Confirm(pending), new TypeReference<Boolean>() {})) {
             return Outcome.UNDECIDED;
