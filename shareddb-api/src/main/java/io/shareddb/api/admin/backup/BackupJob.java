@@ -85,7 +85,8 @@ public final class BackupJob {
 
     /** Returns the context for work that writes to the scratch directory. */
     TaskContext taskContext() {
-        return new TaskContext(runner.scratchDirectory(), phase -> report(phase, runner.scratchDirectory()));
+        return new TaskContext(
+                runner.scratchDirectory(), phase -> report(phase, runner.scratchDirectory()), this::percent);
     }
 
     /**

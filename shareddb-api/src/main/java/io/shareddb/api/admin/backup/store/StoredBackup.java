@@ -46,7 +46,7 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
      *
      * @param from the start offset, inclusive
      * @param to the end offset, exclusive
-     * @param progress receives the current offset whenever a chunk is fetched
+     * @param progress receives the current offset after each read
      */
     public InputStream open(long from, long to, LongConsumer progress) {
         return new BulkInputStream() {
@@ -60,11 +60,11 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
                 }
                 if (!chunk.hasRemaining()) {
                     chunk = tryEachStore(store -> readChunk(store, position));
-                    progress.accept(position);
                 }
                 int bytesRead = (int) Math.min(to - position, Math.min(length, chunk.remaining()));
                 chunk.get(buffer, offset, bytesRead);
                 position += bytesRead;
+                progress.accept(position);
                 return bytesRead;
             }
         };

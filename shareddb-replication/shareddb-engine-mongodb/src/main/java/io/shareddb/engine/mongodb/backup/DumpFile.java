@@ -96,7 +96,7 @@ final class DumpFile {
 
     static void readDocuments(InputStream in, Definition collection, Storage.Sink sink, TaskContext task)
             throws IOException {
-        Tally tally = new Tally(collection, task, "Loading");
+        Tally tally = new Tally(collection, 0, task, "Loading"); // The offset in the file gives the percentage.
         for (RawBsonDocument next = read(in, MAX_DOCUMENT_BYTES); next != null; next = read(in, MAX_DOCUMENT_BYTES)) {
             tally.add(next);
             sink.accept(next);

@@ -94,11 +94,12 @@ public record MongoBackups(ManagedMongo engine, ReadableHistory history) impleme
             remaining = storage.at(position.timestamp()).catalog().values();
             remaining.removeIf(Definition::isCapped);
         }
-        int total = tables.size() + remaining.size();
-        for (Definition collection : remaining) {
-            tables.add(DumpFile.writeCollection(storage.at(position.timestamp()), collection, out, task));
-            progress.accept(100.0 * tables.size() / total);
-        }
+        Storage snapshot = storage.at(position.timestamp());
+        tables.addAll(task.withMeter(progress)
+                .mapInParts(
+                        remaining,
+                        collection -> storage.estimateCount(collection.namespace()),
+                        (collection, part) -> DumpFile.writeCollection(snapshot, collection, out, part)));
         DumpFile.writeEnd(out);
         out.flush();
         return new Dump(position, tables, List.of());

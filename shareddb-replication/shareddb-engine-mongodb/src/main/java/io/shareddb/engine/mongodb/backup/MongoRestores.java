@@ -62,12 +62,13 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
     @Override
     public Plan planRestore(ScratchInstance source, List<String> only, boolean exact, TaskContext task) {
         Mongod server = server();
-        TaskContext untilReelected = new TaskContext(task.directory(), phase -> {
+        TaskContext.Listener failAfterElection = phase -> {
             if (cluster.fence().isUnfinished()) { // Clients cannot write until this restore has ended.
                 throw new IOException("an election has interrupted a restore");
             }
             task.report(phase);
-        });
+        };
+        TaskContext untilReelected = new TaskContext(task.directory(), failAfterElection, task.meter());
         return new Plan() {
             @Override
             public RestorePreview preview() throws IOException {

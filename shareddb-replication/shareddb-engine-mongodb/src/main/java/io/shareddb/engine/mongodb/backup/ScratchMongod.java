@@ -30,7 +30,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -173,11 +172,10 @@ public final class ScratchMongod implements ScratchInstance {
 
     @Override
     public List<TableChecksum> checksums(TaskContext task) throws IOException {
-        List<TableChecksum> checksums = new ArrayList<>();
-        for (Definition collection : Storage.call(storage::catalog).values()) {
-            checksums.add(Storage.call(() -> storage.checksum(collection, task)));
-        }
-        return checksums;
+        return Storage.call(() -> task.mapInParts(
+                storage.catalog().values(),
+                collection -> storage.estimateCount(collection.namespace()),
+                storage::checksum));
     }
 
     @Override

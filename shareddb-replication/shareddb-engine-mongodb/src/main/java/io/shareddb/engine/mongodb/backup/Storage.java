@@ -117,7 +117,7 @@ record Storage(MongoClient client, BsonDocument readConcern) {
     /** Passes all documents to {@code sink} in their stored order, and returns their checksum. */
     TableChecksum scan(Definition collection, TaskContext task, String verb, Sink sink) throws IOException {
         Namespace namespace = collection.namespace();
-        Tally tally = new Tally(collection, task, verb);
+        Tally tally = new Tally(collection, estimateCount(namespace), task, verb);
         BsonDocument find =
                 document("find", namespace.name(), "hint", document("$natural", 1), "readConcern", readConcern);
         try (RawCursor cursor = new RawCursor(client, namespace.database(), find)) {

@@ -15,16 +15,19 @@ final class Tally {
     private final Definition collection;
     private final TaskContext task;
     private final String phase;
+    private final long estimatedCount;
     private final MessageDigest digest = Sha256.newDigest();
     private long count;
     private long sum;
     private long unreportedBytes;
 
-    Tally(Definition collection, TaskContext task, String verb) throws IOException {
+    /** Starts a tally. An {@code estimatedCount} of 0 leaves the task's percentage unchanged. */
+    Tally(Definition collection, long estimatedCount, TaskContext task, String verb) throws IOException {
         this.collection = collection;
+        this.estimatedCount = estimatedCount;
         this.task = task;
         this.phase = verb + " " + collection.namespace().visible();
-        task.report(phase);
+        task.report(phase, count, estimatedCount);
     }
 
     void add(RawBsonDocument document) throws IOException {
@@ -37,7 +40,7 @@ final class Tally {
         count++;
         if (unreportedBytes >= REPORT_INTERVAL_BYTES) {
             unreportedBytes = 0;
-            task.report(phase);
+            task.report(phase, count, estimatedCount);
         }
     }
 

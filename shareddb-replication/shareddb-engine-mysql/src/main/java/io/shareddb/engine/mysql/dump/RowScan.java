@@ -5,8 +5,10 @@ import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
+import io.shareddb.engine.snapshot.TableSize;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,6 +23,7 @@ public final class RowScan implements AutoCloseable {
     private static final String LARGE_RESULT_SETTINGS = "SET net_write_timeout=86400, sort_buffer_size=67108864";
 
     private final TableName table;
+    private final long estimatedRows;
     private final TaskContext taskContext;
     private final BulkConnection.@Nullable Cursor cursor; // Null if the table has no values to read.
     private final Row row;
@@ -39,6 +42,7 @@ public final class RowScan implements AutoCloseable {
      */
     public RowScan(BulkConnection connection, TableCopy copy, TaskContext taskContext) throws IOException {
         this.table = copy.table();
+        this.estimatedRows = copy.size().rows();
         this.taskContext = taskContext;
         this.cursor = copy.hasValues() ? connection.query(asLoaded(copy).query()) : null;
         this.row = new Row(copy.columns(), new Spool(taskContext.directory()));
@@ -73,6 +77,35 @@ public final class RowScan implements AutoCloseable {
         }
     }
 
+    /** Returns the checksums of all tables, with their engine digests. The engine must be a scratch engine. */
+    public static List<TableChecksum> checksums(BulkConnection connection, Schema schema, TaskContext taskContext)
+            throws IOException {
+        List<TableCopy> tables = new ArrayList<>();
+        for (SchemaObject table : schema.objects(SchemaObject.Kind.TABLE)) {
+            tables.add(withRowEstimate(connection, schema.tableCopy(table)));
+        }
+        return taskContext.mapInParts(tables, table -> table.size().rows(), (table, part) -> {
+            TableChecksum scanned = checksum(connection, table, part);
+            part.report("verifying " + scanned.database() + "." + scanned.name());
+            return scanned.withEngineDigest(engineDigest(connection, table));
+        });
+    }
+
+    /** Counts the rows if the table's statistics predate them, and renews the statistics for later scans. */
+    private static TableCopy withRowEstimate(BulkConnection connection, TableCopy copy) throws IOException {
+        if (copy.size().rows() > 0 || !copy.hasValues() || !copy.table().isTransactional()) {
+            return copy;
+        }
+        String name = copy.table().quoted();
+        long count = Long.parseLong(String.valueOf(
+                connection.rows("SELECT COUNT(*) FROM " + name).get(0).get(0)));
+        if (count > 0) {
+            var unused = connection.rows("ANALYZE LOCAL TABLE " + name);
+        }
+        return new TableCopy(
+                copy.table(), new TableSize(count, copy.size().bytes()), copy.columns(), copy.querySuffix());
+    }
+
     /** Lets the engine count and hash the rows that {@code connection} sees. No row passes through this process. */
     public static TableChecksum.EngineDigest engineDigest(BulkConnection connection, TableCopy copy)
             throws IOException {
@@ -99,7 +132,7 @@ public final class RowScan implements AutoCloseable {
     public boolean next() throws IOException {
         if (bytes >= nextReportBytes) {
             nextReportBytes = bytes + REPORT_INTERVAL_BYTES;
-            taskContext.report("reading " + table.database() + "." + table.name());
+            taskContext.report("reading " + table.database() + "." + table.name(), rows, estimatedRows);
         }
         if (cursor == null || !cursor.next(row)) {
             return false;

@@ -7,6 +7,7 @@ import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.snapshot.FilesHeader;
 import io.shareddb.engine.snapshot.FilesReader;
+import io.shareddb.engine.snapshot.FilesWriter;
 import io.shareddb.engine.snapshot.ProgressInput;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotReader;
@@ -35,12 +36,12 @@ public final class SnapshotFiles {
      */
     public static void extract(ManagedEngineConfig config, BufferedInputStream in, TaskContext taskContext)
             throws IOException, InterruptedException {
-        InputStream observed = new ProgressInput(in, bytes -> taskContext.report("Extracting the backup"));
+        FilesWriter.Progress progress = bytes -> taskContext.report("Extracting the backup");
         try {
             if (FilesReader.isFileSnapshot(in)) {
-                extractFiles(config, observed);
+                extractFiles(config, in, progress);
             } else {
-                loadRows(config, observed);
+                loadRows(config, new ProgressInput(in, progress));
             }
         } catch (SnapshotFormatException e) {
             throw new DumpException(String.valueOf(e.getMessage()), e);
@@ -48,7 +49,8 @@ public final class SnapshotFiles {
         in.transferTo(OutputStream.nullOutputStream());
     }
 
-    private static void extractFiles(ManagedEngineConfig config, InputStream in) throws IOException {
+    private static void extractFiles(ManagedEngineConfig config, InputStream in, FilesWriter.Progress progress)
+            throws IOException {
         FilesReader reader = new FilesReader(in);
         FilesHeader header = reader.readHeader(percent -> {});
         EngineKind own = config.binaries().kind();
@@ -62,7 +64,7 @@ public final class SnapshotFiles {
         }
         ManagedData data = new ManagedData(config.data(), config.cache(), config.binaries());
         ManagedData.createDirectory(data.path());
-        reader.readFiles(data.path(), header, bytes -> {});
+        reader.readFiles(data.path(), header, progress);
         data.markAccountsCreated();
     }
 

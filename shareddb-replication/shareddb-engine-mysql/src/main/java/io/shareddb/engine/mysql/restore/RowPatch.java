@@ -56,7 +56,7 @@ final class RowPatch implements AutoCloseable {
 
     /** Compares one table with its source and adds the differences to this patch. */
     TableChange add(PrimaryKey key, BulkConnection live, BulkConnection source) throws IOException {
-        try (RowScan before = new RowScan(live, key.ordered(), taskContext);
+        try (RowScan before = new RowScan(live, key.ordered(), taskContext.withMeter(percent -> {}));
                 RowScan after = new RowScan(source, key.ordered(), taskContext);
                 TablePatch table = new TablePatch(key)) {
             table.merge(before, after);
@@ -84,12 +84,14 @@ final class RowPatch implements AutoCloseable {
      */
     long apply(BulkConnection live) throws IOException {
         long warnings = 0;
+        long executedBytes = 0;
         live.execute(Row.SETTINGS);
         try (Spool statement = new Spool(taskContext.directory())) {
             for (Spool part : List.of(deletes, replacements)) {
                 SqlScript script = new SqlScript(part.read(0));
                 while (script.next(statement)) {
-                    taskContext.report("changing rows");
+                    taskContext.report("changing rows", executedBytes, deletes.size() + replacements.size());
+                    executedBytes += statement.size();
                     warnings += live.execute(statement.read(0), statement.size(), "a change of rows")
                             .orElseThrow()
                             .warnings();

@@ -11,7 +11,6 @@ import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
-import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
@@ -216,14 +215,9 @@ public final class ScratchEngine implements AutoCloseable {
     /** Computes the checksums of all tables by reading every row. */
     List<TableChecksum> checksums(TaskContext taskContext) throws IOException {
         Schema schema = Schema.readForBackup(access().administration());
-        List<TableChecksum> checksums = new ArrayList<>();
         try (BulkConnection connection = RowScan.prepare(BulkConnection.open(access()))) {
-            for (SchemaObject table : schema.objects(SchemaObject.Kind.TABLE)) {
-                checksums.add(RowScan.checksum(connection, schema.tableCopy(table), taskContext)
-                        .withEngineDigest(RowScan.engineDigest(connection, schema.tableCopy(table))));
-            }
+            return RowScan.checksums(connection, schema, taskContext);
         }
-        return checksums;
     }
 
     @Override

@@ -69,7 +69,10 @@ public final class WithheldRows implements AutoCloseable {
     public void replay(SchemaObject table, Executor executor, TaskContext taskContext) throws IOException {
         Section section = Objects.requireNonNull(sections.get(table.quoted()));
         for (long offset = section.start(); offset < section.end(); ) {
-            taskContext.report("writing " + table.database() + "." + table.name());
+            taskContext.report(
+                    "writing " + table.database() + "." + table.name(),
+                    offset - section.start(),
+                    section.end() - section.start());
             InputStream in = statements.read(offset);
             long length = ByteBuffer.wrap(in.readNBytes(Long.BYTES)).getLong();
             executor.execute(in, length);

@@ -195,6 +195,22 @@ class RestorePlanningIT {
     }
 
     @Test
+    void progressAdvancesWithinATableWhoseStatisticsPredateItsRows() throws Exception {
+        Schema schema = schemaAfter("ALTER TABLE t ADD line TEXT");
+        engine.execute("INSERT INTO shop.t SELECT seq, 1, REPEAT('x', 1000) FROM shop.seq_1_to_5000");
+        List<Double> percentages = new ArrayList<>();
+
+        try (BulkConnection connection =
+                RowScan.prepare(BulkConnection.open(engine.process().access()))) {
+            assertThat(RowScan.checksums(connection, schema, task.withMeter(percentages::add)))
+                    .extracting(TableChecksum::rows)
+                    .containsExactly(5000L);
+        }
+
+        assertThat(percentages).isSorted().anyMatch(percent -> percent > 30 && percent < 70);
+    }
+
+    @Test
     void updateThatMayHaveCascadedIsNotInverted() throws Exception {
         try (LogInverse inverse =
                 inverseAfter("CREATE TABLE child (id INT, FOREIGN KEY (id) REFERENCES t (id) ON UPDATE CASCADE)")) {

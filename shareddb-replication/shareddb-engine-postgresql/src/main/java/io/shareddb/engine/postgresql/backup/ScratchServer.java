@@ -240,7 +240,9 @@ public final class ScratchServer implements ScratchInstance {
     ScratchServer copyAfter(Timeline timeline, TaskContext taskContext) throws IOException {
         ScratchServer copy = new ScratchServer(home.programs(), settings, taskContext.directory());
         try (BaseBackup backup = BaseBackup.start(
-                server().socket(), home.data(), percent -> taskContext.report("Copying the data files"))) {
+                server().socket(),
+                home.data(),
+                percent -> taskContext.report("Copying the data files", (long) percent, 100))) {
             copy.position = backup.copyTo(copy.data());
             copy.recover(Math.max(timeline.number(), copy.position.timeline().number()), taskContext);
             copy.dropReader();
