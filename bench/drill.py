@@ -58,7 +58,7 @@ def start_bucket(testbed):
             return urllib.request.urlopen(urllib.request.Request(url, method="POST")).status
 
     testbed.wait_for("SeaweedFS", create_bucket)
-    return {"BACKUP_TARGET": TARGET, "BACKUP_KEY": "the passphrase of the drill",
+    return {"BACKUP_TARGET": TARGET, "BACKUP_KEY": "the passphrase of the drill", "BACKUP_VERIFY": "false",
             "BACKUP_S3_ENDPOINT": f"http://{HOST}:{ports['s3.port']}",
             "BACKUP_S3_ACCESS_KEY": ACCESS_KEY, "BACKUP_S3_SECRET_KEY": SECRET_KEY}
 

@@ -3,6 +3,7 @@ package io.shareddb.api.admin.backup;
 import io.shareddb.api.admin.backup.archive.ArchiveHost;
 import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.archive.KnownTarget;
+import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
@@ -26,6 +27,7 @@ import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,7 +39,10 @@ public final class BackupFeature implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration UPLOAD_RETRY_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration MAX_UPLOAD_WAIT = Duration.ofDays(1);
+    /** The time for which a base backup that was not uploaded, or that failed its verification, delays the next one. */
+    private static final Duration MAX_BASE_WAIT = Duration.ofDays(1);
+
+    private static final int MAX_FAILED_BASES = 2;
     private static final String BASE_BACKUP = "base";
 
     private final BackupHost host;
@@ -51,6 +56,7 @@ public final class BackupFeature implements AutoCloseable {
     private final Restores restores;
     private final Branches branches;
     private final BackupStarter starter;
+    private final Verifications verifications;
     private final Optional<ContinuousArchive> archive;
     private final ScheduledExecutorService executor =
             Executors.newScheduledThreadPool(5, DaemonThreads.factory("backups"));
@@ -75,6 +81,7 @@ public final class BackupFeature implements AutoCloseable {
         restores = new Restores(host, resolver, instances, cache, backups, monitor);
         branches = new Branches(instances, directory.name());
         starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
+        verifications = new Verifications(host, backups, catalog, jobs, monitor, operations);
         ClockWatch clock = new ClockWatch(System::currentTimeMillis, System::nanoTime);
         BackupScheduler scheduler = new BackupScheduler(host, catalog, monitor, starter);
         RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "complete a restore", restores::recover);
@@ -101,7 +108,7 @@ public final class BackupFeature implements AutoCloseable {
 
     private void startArchive(ContinuousArchive started) {
         started.start();
-        monitor.watchArchive(started::status);
+        monitor.watchArchive(() -> verifications.statusOf(started));
         IdleDetector idle = monitor.idleDetector();
         RepeatedTask.schedule(executor, idle, TICK_INTERVAL, "maintain the archive", started::maintain);
         RepeatedTask.schedule(
@@ -111,6 +118,8 @@ public final class BackupFeature implements AutoCloseable {
                 "upload a backup",
                 () -> backups.resumeUploads(started.target()));
         RepeatedTask.schedule(executor, idle, TICK_INTERVAL, "delete archived log", started::prune);
+        RepeatedTask.schedule(
+                executor, idle, TICK_INTERVAL, "verify a backup", () -> verifications.startIfDue(started));
     }
 
     /** Archives the rest of the log, and stops archiving. Call this method before the log closes. */
@@ -181,6 +190,10 @@ public final class BackupFeature implements AutoCloseable {
         return starter;
     }
 
+    public Verifications verifications() {
+        return verifications;
+    }
+
     /** Returns a source of read-only sessions on the data as of a sequence number, a time or a backup. */
     public SqlConnections connectionsAt(String pointInTime) {
         return new PointInTimeConnections(pointInTime, monitor.localMember().name(), host, jobs, resolver, cache);
@@ -245,24 +258,32 @@ public final class BackupFeature implements AutoCloseable {
 
         @Override
         public boolean startBaseBackup(Instant neededSince) {
-            if (starter.awaitsFollower()
-                    || catalog.list().items().stream()
-                            .anyMatch(item -> item.backup().time().isAfter(neededSince) && awaitsUpload(item))) {
+            if (starter.awaitsFollower() || hasUnusableBases(neededSince)) {
                 return false;
             }
+            // Verifications checks this backup once it is in the target, and does so again after an interruption.
             starter.startScheduled(BASE_BACKUP, /* snapshot= */ true, /* verify= */ false);
             return true;
         }
 
-        /** Further backups would only fill the nodes' disks while an upload keeps failing. */
-        private boolean awaitsUpload(StoredBackup item) {
-            return item.backup().name().equals(BASE_BACKUP)
-                    && item.backup().belongsTo(monitor.view().id())
-                    && Duration.between(item.backup().time(), Instant.now())
-                                    .abs()
-                                    .compareTo(MAX_UPLOAD_WAIT)
-                            < 0
-                    && item.stores().stream().noneMatch(TargetStore.class::isInstance);
+        /** Further backups would only fill the disks while uploads or verifications keep failing. */
+        private boolean hasUnusableBases(Instant neededSince) {
+            List<StoredBackup> recent = catalog.list().items().stream()
+                    .filter(item -> isRecentBase(item.backup()))
+                    .toList();
+            boolean awaitsUpload = recent.stream()
+                    .filter(item -> item.backup().time().isAfter(neededSince))
+                    .anyMatch(item -> item.stores().stream().noneMatch(TargetStore.class::isInstance));
+            long failed = recent.stream()
+                    .filter(item -> item.backup().verification().failed())
+                    .count();
+            return awaitsUpload || failed >= MAX_FAILED_BASES;
+        }
+
+        private boolean isRecentBase(Backup backup) {
+            return backup.name().equals(BASE_BACKUP)
+                    && backup.belongsTo(monitor.view().id())
+                    && Duration.between(backup.time(), Instant.now()).abs().compareTo(MAX_BASE_WAIT) < 0;
         }
 
         @Override

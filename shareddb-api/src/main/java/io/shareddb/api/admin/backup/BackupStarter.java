@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /** Chooses the node that creates a backup, and starts scheduled backups on it. Thread-safe. */
 public final class BackupStarter {
-    private static final Caller SCHEDULER_CALLER = new Caller("schedule", Scope.ADMIN, "127.0.0.1", null);
+    static final Caller SCHEDULER_CALLER = new Caller("schedule", Scope.ADMIN, "127.0.0.1", null);
 
     private final Backups backups;
     private final BackupJob.Runner jobs;

@@ -18,4 +18,8 @@ public record ArchiveStatus(
         @Nullable String to,
         @Nullable String toSeq,
         int gaps,
-        String problem) {}
+        String problem) {
+    public ArchiveStatus withProblem(String newProblem) {
+        return new ArchiveStatus(target, from, fromSeq, to, toSeq, gaps, newProblem);
+    }
+}

@@ -8,6 +8,7 @@ import io.shareddb.api.admin.backup.BackupSchedule;
 import io.shareddb.api.admin.backup.BackupStarter;
 import io.shareddb.api.admin.backup.Backups;
 import io.shareddb.api.admin.backup.RestorePointResolver;
+import io.shareddb.api.admin.backup.Verifications;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
@@ -269,10 +270,10 @@ public final class BackupEndpoints implements EndpointGroup {
         }
         return operations.start(
                 request,
-                "verify",
+                Verifications.KIND,
                 "Verify " + stored.backup().name(),
                 null,
-                feature.jobs().task(job -> feature.backups().verify(stored, job).view()));
+                feature.verifications().task(stored));
     }
 
     /** Serves this node's backup directory to the {@link PeerStore} of other nodes. Thread-safe. */

@@ -88,6 +88,7 @@ class RegionIT {
                 .set(
                         Setting.BACKUP_TARGET,
                         Files.createDirectory(directory.resolve("target")).toString())
+                .set(Setting.BACKUP_VERIFY, "false")
                 .set(Setting.BACKUP_ARCHIVE_DELAY, "3s")
                 .build();
         List<TestNode> east = cluster.nodes().subList(0, 3);

@@ -44,6 +44,7 @@ final class ClusterRoutes implements AutoCloseable {
         return family.cluster()
                 .mode(NodeMode.PROCESS)
                 .set(Setting.BACKUP_TARGET, target.toString())
+                .set(Setting.BACKUP_VERIFY, "false")
                 .set(Setting.BACKUP_ARCHIVE_DELAY, "1s");
     }
 

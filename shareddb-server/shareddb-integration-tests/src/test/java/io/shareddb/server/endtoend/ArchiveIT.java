@@ -227,6 +227,7 @@ class ArchiveIT {
                 .nodes(1)
                 .set(Setting.BACKUP_KEY, KEY)
                 .set(Setting.BACKUP_TARGET, target().toString())
+                .set(Setting.BACKUP_VERIFY, "false")
                 .set(Setting.BACKUP_ARCHIVE_DELAY, "1s");
     }
 

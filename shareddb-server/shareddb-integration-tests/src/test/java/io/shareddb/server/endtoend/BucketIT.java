@@ -77,7 +77,7 @@ class BucketIT {
                     .plusHours(12)
                     .truncatedTo(ChronoUnit.MINUTES)
                     .toString();
-            backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + inTwelveHours + "','verify':false}");
+            backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + inTwelveHours + "'}");
             Poll.until("the first backup is created immediately", BackupClient.TIMEOUT, () -> backups.list()
                     .toString()
                     .contains("s3://bucket/prefix/"));
@@ -103,6 +103,7 @@ class BucketIT {
                 .nodes(1)
                 .set(Setting.BACKUP_KEY, "a long passphrase")
                 .set(Setting.BACKUP_TARGET, "s3://bucket/prefix")
+                .set(Setting.BACKUP_VERIFY, "false")
                 .set(Setting.BACKUP_S3_ENDPOINT, "http://127.0.0.1:" + server.port())
                 .set(Setting.BACKUP_S3_ACCESS_KEY, "first")
                 .set(Setting.BACKUP_S3_SECRET_KEY, "first-secret")

@@ -84,6 +84,7 @@ class MongoTopologyIT {
                 .set(
                         Setting.BACKUP_TARGET,
                         Files.createDirectory(directory.resolve("target")).toString())
+                .set(Setting.BACKUP_VERIFY, "false")
                 .set(Setting.BACKUP_ARCHIVE_DELAY, "1s")
                 .start()) {
             ReplicaSet set = new ReplicaSet(cluster);

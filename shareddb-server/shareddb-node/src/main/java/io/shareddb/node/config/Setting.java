@@ -389,7 +389,7 @@ public enum Setting {
     BACKUP_VERIFY(
             Group.BACKUPS,
             "true",
-            "Whether the node verifies each scheduled backup in a scratch engine.",
+            "Whether a scratch engine verifies each scheduled backup, and the first backup in BACKUP_TARGET.",
             "true",
             "false"),
     BACKUP_KEEP(Group.BACKUPS, "7", "The maximum number of scheduled backups to keep."),

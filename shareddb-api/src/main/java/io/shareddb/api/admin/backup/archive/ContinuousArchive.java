@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -192,6 +193,18 @@ public final class ContinuousArchive implements AutoCloseable {
                         expiringClusters(List.copyOf(found.owners().values()))));
     }
 
+    /**
+     * Returns the newest backup from which the target can rebuild the present, unless one of those has passed a
+     * verification. Returns empty on a follower. Does not block.
+     */
+    public Optional<Backup> unverifiedBase() {
+        return coverageOfPresent()
+                .map(Coverage::bases)
+                .filter(bases -> bases.stream()
+                        .allMatch(base -> base.backup().verification().undecided()))
+                .map(bases -> bases.get(0).backup());
+    }
+
     private Set<String> expiringClusters(List<Owner> newestFirst) {
         long now = clock.settledMillis(SUCCESSION_GRACE);
         boolean settled =
@@ -253,7 +266,8 @@ public final class ContinuousArchive implements AutoCloseable {
                             ? "the archive has a gap, so the present cannot be rebuilt until the next backup"
                             : "the cluster cannot be rebuilt"
                                     + (store.codec().suffix().isEmpty() ? "" : " with BACKUP_KEY alone")
-                                    + " until its first backup is in " + target.name()));
+                                    + " until its first backup is in " + target.name()
+                                    + describeFailedBackup(head, found)));
         }
         Backup backup = oldest.get().backup();
         long from = Math.max(
@@ -276,6 +290,14 @@ public final class ContinuousArchive implements AutoCloseable {
                                 .findFirst()
                                 .map(damage -> damage + ", so no old log is deleted; verify or remove that backup"))
                         .orElse("")));
+    }
+
+    private static String describeFailedBackup(Head head, Coverage found) {
+        return found.inventory().of(head.owner().cluster()).stream()
+                .max(Comparator.comparing(Backup::time))
+                .filter(newest -> newest.verification().failed())
+                .map(newest -> "; " + newest.id() + " failed its verification")
+                .orElse("");
     }
 
     private ArchiveStatus withoutRange(int gaps, String problem) {

@@ -91,6 +91,11 @@ public record Backup(
         public boolean failed() {
             return state.equals("failed");
         }
+
+        /** Returns whether no attempt has shown yet that the backup is usable, or that its file is not. */
+        public boolean undecided() {
+            return state.equals("none");
+        }
     }
 
     public Backup {

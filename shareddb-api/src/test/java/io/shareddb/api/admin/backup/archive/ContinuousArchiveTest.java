@@ -145,6 +145,26 @@ class ContinuousArchiveTest {
     }
 
     @Test
+    void targetNeedsAVerificationWhileNoBackupThatLeadsToThePresentHasPassedOne() throws Exception {
+        Backup second = target.backUp(node);
+        stepToNextInventory();
+        assertThat(node.continuous.unverifiedBase()).map(Backup::id).hasValue(second.id());
+
+        node.continuous.target().update(base.with(new Backup.Verification("ok", null, null), List.of()));
+        stepToNextInventory();
+        assertThat(node.continuous.unverifiedBase()).isEmpty();
+
+        target.delete(base);
+        stepToNextInventory();
+        assertThat(node.continuous.unverifiedBase()).map(Backup::id).hasValue(second.id());
+
+        node.continuous.target().update(second.with(new Backup.Verification("failed", null, null), List.of()));
+        stepToNextInventory();
+        assertThat(node.continuous.unverifiedBase()).isEmpty();
+        assertThat(node.problem()).contains(second.id() + " failed its verification");
+    }
+
+    @Test
     void newTargetGetsABackupOfItsOwn() throws Exception {
         target.unmount();
         Files.createDirectory(target.root);
