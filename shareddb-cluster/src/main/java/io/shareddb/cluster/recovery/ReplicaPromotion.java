@@ -108,7 +108,7 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
                     case STARTING ->
                         !replicaSet
                                 && status.engine() != null
-                                && status.conditions().isEmpty();
+                                && status.conditions().stream().allMatch(NodeStatus.Condition.WARNING::equals);
                     case LEADING, RESEEDING, STOPPED, FAILED -> false;
                 };
         return usable ? Optional.empty() : Optional.of("it is " + status.state() + ": " + status.reason());

@@ -10,9 +10,11 @@ import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.cluster.role.reconcile.ReplicaCopy;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.position.WriteOrder;
@@ -252,6 +254,18 @@ class RecoveryTest {
         plan(replica).apply();
 
         assertThat(open(replica).members().voters()).containsExactly(replica.id(), otherReplica.id());
+    }
+
+    @Test
+    void warningDoesNotPreventThePromotionOfARestartedReplica() {
+        var engine = new NodeStatus.EngineSummary("MariaDB", "11.4.5", 1, 3306);
+        NodeStatus starting =
+                new NodeStatus(NodeState.STARTING, "", 0, null, false, false, 0, 0, 0, 1, engine, null, null);
+
+        assertThat(ReplicaPromotion.findObstacle(starting.withWarning("a certificate expires"), false))
+                .isEmpty();
+        assertThat(ReplicaPromotion.findObstacle(starting.withProgress("recovering"), false))
+                .isPresent();
     }
 
     private static Candidate candidate(Node node, long term, long lastTerm, long lastIndex) {
