@@ -67,6 +67,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.shareddb</groupId>
+          <artifactId>shareddb-log</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
           <scope>test</scope>

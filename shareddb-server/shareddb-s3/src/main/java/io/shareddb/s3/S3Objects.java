@@ -6,7 +6,7 @@ import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.engine.snapshot.FilesWriter;
 import io.shareddb.log.io.BulkInputStream;
 import io.shareddb.log.io.DaemonThreads;
-import io.shareddb.log.tls.PemFiles;
+import io.shareddb.log.tls.FileTrustManager;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -300,7 +301,9 @@ public final class S3Objects implements ObjectStore {
                     .expectContinueEnabled(false)
                     .useIdleConnectionReaper(false); // The reaper would keep an unused client forever.
             if (location.authorities().isPresent()) {
-                var trust = PemFiles.trustManagers(location.authorities().get());
+                TrustManager[] trust = {
+                    new FileTrustManager(location.authorities().get())
+                };
                 http.tlsTrustManagersProvider(() -> trust);
             }
             var platform = DefaultCredentialsProvider.builder()

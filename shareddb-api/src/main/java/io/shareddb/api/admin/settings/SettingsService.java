@@ -41,7 +41,7 @@ public interface SettingsService {
      * The address rules and certificates that apply to connections.
      *
      * @param rules the allow list; a client's address must match one rule
-     * @param certificates the certificates that are presented to clients and nodes
+     * @param certificates the certificates and authorities that this node has loaded
      */
     record ClientAccess(List<Rule> rules, List<Certificate> certificates) {
         /**
@@ -59,8 +59,10 @@ public interface SettingsService {
          * @param name the purpose of the certificate
          * @param issuer the issuing authority
          * @param expires the expiry time, in ISO 8601 and UTC
+         * @param state {@code valid}, {@code expiring}, {@code expired}, or {@code spare} for an authority on which the
+         *     node's own certificate does not depend
          */
-        public record Certificate(String name, String issuer, String expires) {}
+        public record Certificate(String name, String issuer, String expires, String state) {}
     }
 
     /** A named group of related settings. */

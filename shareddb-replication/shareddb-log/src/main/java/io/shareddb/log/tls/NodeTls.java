@@ -14,12 +14,11 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -32,40 +31,56 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Mutual TLS 1.3 between nodes. Both sides present a certificate, and no data from a peer is processed before its
- * certificate has been verified. Immutable and thread-safe.
+ * certificate has been verified. Thread-safe.
  *
  * <p>{@link #ofSecret} needs only a secret that all nodes share. Each node generates its own key and certifies it with
- * a CA that is derived from the secret. {@link #ofFiles} uses externally issued certificates.
+ * a CA that is derived from the secret. {@link #ofFiles} uses externally issued certificates, which
+ * {@link #replaceWith} renews. Callers must therefore request the Netty contexts anew for each connection.
  */
 public final class NodeTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256"}; // Netty's channels offer all of TLS 1.3.
 
     private final SSLContext context;
-    private final SslContext nettyClient;
-    private final SslContext nettyServer;
     private final String troubleshootingHint;
-    private final Instant expiresAt;
+    private volatile Credentials current;
 
-    private NodeTls(
-            X509ExtendedKeyManager keys,
-            Set<TrustAnchor> anchors,
-            TlsProvider provider,
-            String troubleshootingHint,
-            Instant expiresAt) {
-        PeerTrust trust = new PeerTrust(anchors);
-        this.context = context(keys, trust);
+    /**
+     * The contexts for one certificate and one set of authorities. A renewal replaces whole contexts, because a peer
+     * that resumes a session of an earlier context would not be checked against the new authorities.
+     */
+    private record Credentials(
+            List<X509Certificate> chain,
+            List<X509Certificate> authorities,
+            SSLContext jdk,
+            SslContext nettyClient,
+            SslContext nettyServer) {}
 
-        this.nettyClient = provider.build(SslContextBuilder.forClient()
-                .keyManager(keys)
-                .trustManager(trust)
-                .protocols(PROTOCOLS));
-        this.nettyServer = provider.build(SslContextBuilder.forServer(keys)
-                .trustManager(trust)
-                .protocols(PROTOCOLS)
-                .clientAuth(ClientAuth.REQUIRE));
+    private NodeTls(Credentials initial, String troubleshootingHint) {
+        this.current = initial;
         this.troubleshootingHint = troubleshootingHint;
-        this.expiresAt = expiresAt;
+        this.context = new CurrentSslContext(() -> current.jdk());
+    }
+
+    private static Credentials credentials(
+            PrivateKey key, List<X509Certificate> chain, List<TrustAnchor> anchors, TlsProvider provider) {
+        X509ExtendedKeyManager keys = keyManager(key, chain);
+        PeerTrust trust = new PeerTrust(Set.copyOf(anchors));
+        return new Credentials(
+                chain,
+                anchors.stream()
+                        .map(TrustAnchor::getTrustedCert)
+                        .filter(Objects::nonNull)
+                        .toList(),
+                context(keys, trust),
+                provider.build(SslContextBuilder.forClient()
+                        .keyManager(keys)
+                        .trustManager(trust)
+                        .protocols(PROTOCOLS)),
+                provider.build(SslContextBuilder.forServer(keys)
+                        .trustManager(trust)
+                        .protocols(PROTOCOLS)
+                        .clientAuth(ClientAuth.REQUIRE)));
     }
 
     /**
@@ -79,14 +94,11 @@ public final class NodeTls {
         ClusterCa authority = ClusterCa.of(secret);
         KeyPair keys = CertificateIssuer.generateKeyPair();
         X509Certificate nodeCertificate = authority.issue(node, keys);
-        Set<TrustAnchor> anchors = new HashSet<>(Set.of(authority.trustAnchor()));
+        List<TrustAnchor> anchors = new ArrayList<>(List.of(authority.trustAnchor()));
         alsoTrusted.ifPresent(other -> anchors.add(ClusterCa.of(other).trustAnchor()));
         return new NodeTls(
-                keyManager(keys.getPrivate(), List.of(nodeCertificate)),
-                anchors,
-                TlsProvider.fastest(),
-                "is CLUSTER_SECRET the same on all nodes?",
-                nodeCertificate.getNotAfter().toInstant());
+                credentials(keys.getPrivate(), List.of(nodeCertificate), anchors, TlsProvider.fastest()),
+                "is CLUSTER_SECRET the same on all nodes?");
     }
 
     /**
@@ -104,20 +116,17 @@ public final class NodeTls {
         if (!keyMatchesCertificate(privateKey, chain.get(0))) {
             throw new IOException(key + " is not the key of the first certificate in " + certificate);
         }
-        Set<TrustAnchor> anchors = PemFiles.readCertificates(authorities).stream()
+        List<TrustAnchor> anchors = PemFiles.readCertificates(authorities).stream()
                 .map(trusted -> new TrustAnchor(trusted, null))
-                .collect(Collectors.toSet());
+                .toList();
         try {
-            new PeerTrust(anchors).checkClientTrusted(chain.toArray(new X509Certificate[0]), "");
+            new PeerTrust(Set.copyOf(anchors)).checkClientTrusted(chain.toArray(new X509Certificate[0]), "");
         } catch (GeneralSecurityException e) {
             throw new IOException(certificate + " would be refused by the other nodes: " + e.getMessage(), e);
         }
         return new NodeTls(
-                keyManager(privateKey, chain),
-                anchors,
-                TlsProvider.JDK, // The keys of the other nodes may be of any type.
-                "is CLUSTER_TLS_CA the same on all nodes, and has it issued their certificates?",
-                chain.get(0).getNotAfter().toInstant());
+                credentials(privateKey, chain, anchors, TlsProvider.JDK), // The peers' keys may be of any type.
+                "is CLUSTER_TLS_CA the same on all nodes, and has it issued their certificates?");
     }
 
     private static boolean keyMatchesCertificate(PrivateKey key, X509Certificate certificate) {
@@ -166,7 +175,7 @@ public final class NodeTls {
 
     /**
      * Returns the context, for clients that create their own {@link SSLEngine}. Use it together with
-     * {@link #parameters}.
+     * {@link #parameters}. The context follows each renewal.
      */
     public SSLContext context() {
         return context;
@@ -181,12 +190,12 @@ public final class NodeTls {
 
     /** Returns the context for outbound Netty channels. */
     public SslContext nettyClient() {
-        return nettyClient;
+        return current.nettyClient();
     }
 
     /** Returns the context for inbound Netty channels. The peer must present a certificate. */
     public SslContext nettyServer() {
-        return nettyServer;
+        return current.nettyServer();
     }
 
     /** Creates the JDK's engine for an inbound connection. The peer must present a certificate. */
@@ -197,9 +206,21 @@ public final class NodeTls {
         return engine;
     }
 
-    /** Returns the time at which this node's certificate expires. */
-    public Instant expiresAt() {
-        return expiresAt;
+    /** Returns this node's certificate, followed by the issuers that the node presents with it. */
+    public List<X509Certificate> chain() {
+        return current.chain();
+    }
+
+    /** Returns the trusted authorities in file order. An authority that derives from a secret has no certificate. */
+    public List<X509Certificate> authorities() {
+        return current.authorities();
+    }
+
+    /**
+     * Uses the certificate and the authorities of {@code renewed} for all later handshakes. Open connections continue.
+     */
+    public void replaceWith(NodeTls renewed) {
+        current = renewed.current;
     }
 
     /**
@@ -242,6 +263,6 @@ public final class NodeTls {
     /** Returns a description that contains no key material. */
     @Override
     public String toString() {
-        return "NodeTls[until " + expiresAt + "]";
+        return "NodeTls[until " + chain().get(0).getNotAfter().toInstant() + "]";
     }
 }

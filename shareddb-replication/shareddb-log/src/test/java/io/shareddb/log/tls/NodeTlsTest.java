@@ -331,6 +331,43 @@ class NodeTlsTest {
     }
 
     @Test
+    void renewalReachesEveryKindOfConnection() throws Exception {
+        TestAuthority next = new TestAuthority("New CA", directory);
+        NodeTls local = new TestAuthority("Old CA", directory).node("db1", Duration.ofDays(10));
+        NodeTls peer = next.node("db2", Duration.ofDays(10));
+        SSLContext kept = local.context(); // An HTTP client keeps its context.
+
+        local.replaceWith(next.node("db1", Duration.ofDays(10)));
+
+        assertThat(connect(resumingClient(kept), peer.newServerEngine()).succeeded())
+                .isTrue();
+        assertThat(connect(peer, local).succeeded()).isTrue();
+        assertThat(connect(nettyClient(local), nettyServer(peer)).succeeded()).isTrue();
+        assertThat(connect(nettyClient(peer), nettyServer(local)).succeeded()).isTrue();
+    }
+
+    @Test
+    void peerOfARemovedAuthorityCannotResumeItsSession() throws Exception {
+        TestAuthority old = new TestAuthority("Old CA", directory);
+        NodeTls local = old.node("db1", Duration.ofDays(10));
+        SSLContext peer = old.node("db2", Duration.ofDays(10)).context();
+        assertThat(connect(resumingClient(peer), local.newServerEngine()).succeeded())
+                .isTrue();
+
+        local.replaceWith(new TestAuthority("New CA", directory).node("db1", Duration.ofDays(10)));
+
+        assertThat(connect(resumingClient(peer), local.newServerEngine()).succeeded())
+                .isFalse();
+    }
+
+    /** Returns a client that names its server, which lets it resume a session. */
+    private static SSLEngine resumingClient(SSLContext context) {
+        SSLEngine engine = context.createSSLEngine("db1", 7071);
+        engine.setUseClientMode(true);
+        return engine;
+    }
+
+    @Test
     void errorNamesMismatchedFiles() throws Exception {
         TestAuthority authority = new TestAuthority("Example CA", directory);
         TestAuthority.Files db1 = authority.files("db1", Duration.ofDays(10));

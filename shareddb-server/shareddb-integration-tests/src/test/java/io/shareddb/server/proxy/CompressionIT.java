@@ -57,7 +57,6 @@ class CompressionIT {
     @AfterAll
     static void stop() {
         nodes.close();
-        certificate.close();
     }
 
     private static Connection connect(TestProxy proxy, String options) throws SQLException {

@@ -61,8 +61,6 @@ class TlsIT {
     @AfterAll
     static void stop() {
         nodes.close();
-        certificate.close();
-        otherCertificate.close();
     }
 
     private static byte[] secret(String text) {

@@ -108,7 +108,8 @@ final class SettingCommands {
         private static final List<Column> CERTIFICATE_COLUMNS = List.of(
                 Column.of("CERTIFICATE", "/name"),
                 Column.of("ISSUER", "/issuer"),
-                Column.of("EXPIRES", "/expires").formattedWith(ValueFormats::time));
+                Column.of("EXPIRES", "/expires").formattedWith(ValueFormats::time),
+                Column.of("STATE", "/state"));
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {

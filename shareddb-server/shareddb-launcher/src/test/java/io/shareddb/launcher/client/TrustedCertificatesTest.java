@@ -26,12 +26,11 @@ class TrustedCertificatesTest {
     void trustsTheCertificateThatTheManagementApiPresents() throws Exception {
         CertificateFiles files = new CertificateFiles(directory.resolve("own.crt"), directory.resolve("own.key"));
         InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ServerCertificate certificate =
-                        ServerCertificate.selfSigned(files, "node", List.of("localhost", "127.0.0.1"));
-                HttpServer server = HttpServer.start(bind, certificate.jdkContext(), exchange -> {
-                    assertThat(exchange.isSecure()).isTrue();
-                    exchange.setStatusCode(204);
-                })) {
+        ServerCertificate certificate = ServerCertificate.selfSigned(files, "node", List.of("localhost", "127.0.0.1"));
+        try (HttpServer server = HttpServer.start(bind, certificate.jdkContext(), exchange -> {
+            assertThat(exchange.isSecure()).isTrue();
+            exchange.setStatusCode(204);
+        })) {
             HttpClient client = HttpClient.newBuilder()
                     .sslContext(TrustedCertificates.read(files.certificate()))
                     .build();
@@ -46,10 +45,10 @@ class TrustedCertificatesTest {
     void refusesAnotherCertificateForTheSameHost() throws Exception {
         CertificateFiles trusted = new CertificateFiles(directory.resolve("own.crt"), directory.resolve("own.key"));
         CertificateFiles other = new CertificateFiles(directory.resolve("other.crt"), directory.resolve("other.key"));
-        ServerCertificate.selfSigned(trusted, "node", List.of("127.0.0.1")).close();
+        ServerCertificate.selfSigned(trusted, "node", List.of("127.0.0.1"));
         InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ServerCertificate forged = ServerCertificate.selfSigned(other, "node", List.of("127.0.0.1"));
-                HttpServer server = HttpServer.start(bind, forged.jdkContext(), exchange -> {})) {
+        ServerCertificate forged = ServerCertificate.selfSigned(other, "node", List.of("127.0.0.1"));
+        try (HttpServer server = HttpServer.start(bind, forged.jdkContext(), exchange -> {})) {
             HttpClient client = HttpClient.newBuilder()
                     .sslContext(TrustedCertificates.read(trusted.certificate()))
                     .build();

@@ -20,6 +20,10 @@ import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.Takeover;
 import io.shareddb.engine.monitor.EngineMetric;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.node.tls.CertificateUse;
+import io.shareddb.node.tls.CertificateWatcher;
+import io.shareddb.node.tls.LoadedCertificate;
+import io.shareddb.node.tls.LoadedCertificate.Role;
 import io.shareddb.proxy.stats.FailoverStatistics;
 import io.shareddb.proxy.stats.Obstacle;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -27,11 +31,13 @@ import io.shareddb.proxy.stats.ProxyMetrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +65,7 @@ public final class NodeMetrics implements AutoCloseable {
      * @param proxy the proxy's counters
      * @param engine provides the engine's metrics
      * @param archive the state of the archive, if there is one
+     * @param certificates the node's certificates
      */
     public record Sources(
             Supplier<NodeStatus> status,
@@ -66,7 +73,8 @@ public final class NodeMetrics implements AutoCloseable {
             Supplier<Integer> sessions,
             ProxyMetrics proxy,
             EngineMonitor engine,
-            Supplier<Optional<ArchiveStatus>> archive) {}
+            Supplier<Optional<ArchiveStatus>> archive,
+            CertificateWatcher certificates) {}
 
     /** The values of one scrape, shared by several metrics. */
     private record ScrapeValues(
@@ -87,6 +95,7 @@ public final class NodeMetrics implements AutoCloseable {
         registerNodeMetrics();
         registerDiskMetrics();
         registerArchiveMetrics();
+        registerCertificateMetrics();
         registerProxyMetrics();
         registerEngineMetrics();
         new JvmMemoryMetrics().bindTo(registry);
@@ -260,6 +269,44 @@ public final class NodeMetrics implements AutoCloseable {
 
     private static double epochSeconds(@Nullable String time) {
         return time == null ? 0 : Instant.parse(time).toEpochMilli() / 1000.0;
+    }
+
+    private void registerCertificateMetrics() {
+        CertificateWatcher watcher = sources.certificates();
+        for (CertificateUse use : CertificateUse.values()) {
+            Tags tags = Tags.of("use", use.name().toLowerCase(Locale.ROOT));
+            gauge(
+                    "certificate.reload.failing",
+                    "1 if the certificate files are unusable and the previous certificates remain, otherwise 0",
+                    "",
+                    tags,
+                    sample -> watcher.isReloadFailing(use) ? 1 : 0);
+            for (Role role : List.of(Role.LEAF, Role.AUTHORITY)) {
+                Tags roleTags = tags.and("role", role.name().toLowerCase(Locale.ROOT));
+                gauge(
+                        "certificate.expiry",
+                        "Time since 1970 at which the first certificate of this use and role expires, or 0 if none",
+                        "seconds",
+                        roleTags,
+                        sample -> certificates(use, role)
+                                .mapToLong(loaded -> loaded.expiresAt().getEpochSecond())
+                                .min()
+                                .orElse(0));
+                gauge(
+                        "certificate.renewals.due",
+                        "Certificates that expire soon or have expired",
+                        "",
+                        roleTags,
+                        sample -> certificates(use, role)
+                                .filter(loaded -> watcher.state(loaded).needsRenewal())
+                                .count());
+            }
+        }
+    }
+
+    private Stream<LoadedCertificate> certificates(CertificateUse use, Role role) {
+        return sources.certificates().certificates().stream()
+                .filter(loaded -> loaded.use() == use && loaded.role() == role);
     }
 
     private void registerProxyMetrics() {

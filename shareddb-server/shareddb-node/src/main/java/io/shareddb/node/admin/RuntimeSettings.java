@@ -12,6 +12,8 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.tls.CertificateWatcher;
+import io.shareddb.node.tls.LoadedCertificate;
 import io.shareddb.proxy.config.AddressAllowList;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,6 +39,7 @@ public final class RuntimeSettings implements SettingsService {
 
     private final NodeConfig startupConfig;
     private final StateStore store;
+    private final CertificateWatcher certificates;
     private final List<Consumer<NodeConfig>> listeners = new ArrayList<>(); // Guarded by this.
     private ChangedSettings changed; // Guarded by this.
     private NodeConfig current; // Guarded by this.
@@ -45,9 +49,10 @@ public final class RuntimeSettings implements SettingsService {
      *
      * @param startupConfig the configuration with which this node was started
      */
-    public RuntimeSettings(NodeConfig startupConfig, StateStore store) {
+    public RuntimeSettings(NodeConfig startupConfig, StateStore store, CertificateWatcher certificates) {
         this.startupConfig = startupConfig;
         this.store = store;
+        this.certificates = certificates;
         this.changed = read(store);
         this.current = applyChanges(changed);
     }
@@ -171,7 +176,17 @@ public final class RuntimeSettings implements SettingsService {
                 .flux()
                 .ifPresent(application -> rules.add(new ClientAccess.Rule(
                         application.name(), portList, "Machines on which this FluxOS application runs")));
-        return new ClientAccess(rules, CertificateInventory.of(config));
+        return new ClientAccess(
+                rules, certificates.certificates().stream().map(this::describe).toList());
+    }
+
+    private ClientAccess.Certificate describe(LoadedCertificate certificate) {
+        String name = certificate.name();
+        return new ClientAccess.Certificate(
+                Character.toUpperCase(name.charAt(0)) + name.substring(1),
+                certificate.issuer(),
+                certificate.expiresAt().toString(),
+                certificates.state(certificate).name().toLowerCase(Locale.ROOT));
     }
 
     @Override

@@ -45,6 +45,7 @@ import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.node.member.CurrentMember;
 import io.shareddb.node.proxy.ProxyView;
+import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
@@ -86,6 +87,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
             NodeTrust trust,
             ClientAddresses clients,
             Optional<SSLContext> tls,
+            CertificateWatcher certificates,
             MemoryBudget memory)
             implements AdminClient.NodeNames {
         NodeConfig config() {
@@ -164,7 +166,9 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         // Access control has its own sessions, so that long queries delay neither logins nor the audit log.
         ApiAccess access = ApiAccess.of(node, newClient(node, closer), nodes, cluster.monitor(), closer);
         NodeActivity activity = closer.register(
-                "activity", new NodeActivity(node.localName(), proxy, node::engineStatus, nodes, node::nameOf));
+                "activity",
+                new NodeActivity(
+                        node.localName(), proxy, node::engineStatus, nodes, node::nameOf, node.certificates()));
 
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());

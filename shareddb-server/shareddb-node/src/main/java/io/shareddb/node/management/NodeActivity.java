@@ -17,6 +17,7 @@ import io.shareddb.node.admin.EngineMonitor;
 import io.shareddb.node.admin.NodeMetrics;
 import io.shareddb.node.admin.ProxyStatementSource;
 import io.shareddb.node.admin.SlowStatementSampler;
+import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.proxy.ClientEndpoint;
 import java.util.Optional;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class NodeActivity implements AutoCloseable {
     private final AccountRights rights;
     private final EngineMonitor engine;
     private final SlowStatementSampler slowStatements;
+    private final CertificateWatcher certificates;
     private @Nullable NodeMetrics metrics; // Guarded by this.
 
     /**
@@ -45,9 +47,11 @@ final class NodeActivity implements AutoCloseable {
             ClientEndpoint proxy,
             Supplier<Optional<StatusReader>> engine,
             NodeRequests nodes,
-            Function<NodeId, String> nodeNames) {
+            Function<NodeId, String> nodeNames,
+            CertificateWatcher certificates) {
         this.nodeName = nodeName;
         this.proxy = proxy;
+        this.certificates = certificates;
         this.gatherer = new ItemGatherer(nodes, nodeNames);
         this.rights = new AccountRights(proxy.monitor());
         this.engine = new EngineMonitor(engine);
@@ -79,7 +83,13 @@ final class NodeActivity implements AutoCloseable {
         if (metrics == null) {
             metrics = new NodeMetrics(
                     new NodeMetrics.Sources(
-                            service::status, monitor::view, proxy::clientCount, proxy.metrics(), engine, archive),
+                            service::status,
+                            monitor::view,
+                            proxy::clientCount,
+                            proxy.metrics(),
+                            engine,
+                            archive,
+                            certificates),
                     new DurationMetrics(timings, proxy.statistics()));
         }
         return metrics;

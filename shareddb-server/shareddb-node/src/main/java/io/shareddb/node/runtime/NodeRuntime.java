@@ -2,6 +2,7 @@ package io.shareddb.node.runtime;
 
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.backup.archive.RecoveryCheck;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.http.HttpServer.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
 import io.shareddb.api.peer.ClusterService;
@@ -55,6 +56,8 @@ import io.shareddb.node.member.Peers;
 import io.shareddb.node.member.RetiredLog;
 import io.shareddb.node.proxy.ProxySettings;
 import io.shareddb.node.proxy.ProxyView;
+import io.shareddb.node.tls.BackupAuthority;
+import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.node.tls.PortTls;
 import io.shareddb.proxy.ClientEndpoint;
@@ -71,6 +74,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +106,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final LocalNode local;
     private final Member self;
     private final FileStateStore store;
+    private final CertificateWatcher certificates;
     private final NodeTrust trust;
     private final String secretFingerprint;
     // Members of a cluster that is adding this node.
@@ -138,7 +143,9 @@ public final class NodeRuntime implements AutoCloseable {
             FormatFile.claim(layout, initialConfig.engine().family());
             layout.prepareVolumes();
             store = new FileStateStore(layout.directory());
-            settings = new RuntimeSettings(initialConfig, store);
+            certificates = closer.register(
+                    "certificates", new CertificateWatcher(initialConfig.nodeName(), InstantSource.system()));
+            settings = new RuntimeSettings(initialConfig, store, certificates);
             config = settings.current();
             allowList = AddressAllowList.of(config.access().allowedClients());
             local = LocalNode.open(store, config.nodeName());
@@ -147,6 +154,8 @@ public final class NodeRuntime implements AutoCloseable {
                     local,
                     ReplicaPromotion.resolveKind(store, config.cluster().kind()));
             trust = NodeTrust.of(config);
+            trust.watch(config, certificates);
+            BackupAuthority.watch(config, certificates);
             secretFingerprint = trust.fingerprint();
             Discovery listedPeers = Peers.discovery(config.cluster(), closer);
             discovery = () -> {
@@ -184,7 +193,7 @@ public final class NodeRuntime implements AutoCloseable {
             view = new ProxyView(self.id(), member, peerClient);
 
             ClientAddresses clients = clientAddresses();
-            PortTls tls = PortTls.of(config, closer);
+            PortTls tls = PortTls.of(config, certificates);
             checkPortAvailable(config.ports().client());
             proxy = closer.register("proxy", createProxy(ProxySettings.of(config, clients, tls.client())));
             if (config.ports().client() == 0) {
@@ -206,6 +215,7 @@ public final class NodeRuntime implements AutoCloseable {
                             trust,
                             clients,
                             tls.admin(),
+                            certificates,
                             engineFactory.memory()),
                     closer);
             settings.onChange(current -> management.monitor().idleDetector().recordActivity());
@@ -273,9 +283,15 @@ public final class NodeRuntime implements AutoCloseable {
                 config.ports().cluster(),
                 config.ports().admin());
         node.management.monitor().start();
+        node.certificates.start(node::recordCertificateEvent);
         node.view.onChange(roleListener);
         node.joinThread.start();
         return node;
+    }
+
+    private void recordCertificateEvent(String level, String text, String detail) {
+        ClusterMonitor monitor = management.monitor();
+        monitor.recordEvent("certificate", level, monitor.name(self.id()), text, detail);
     }
 
     private static Member self(NodeConfig config, LocalNode local, NodeKind kind) {
@@ -508,7 +524,7 @@ public final class NodeRuntime implements AutoCloseable {
                 String version = current.engine().version();
                 current = current.withWarning(engineFactory.securityWarning(version, member.members()));
             }
-            return addLoginProblem(current);
+            return addLoginProblem(current).withWarning(certificates.warning());
         }
         Throwable cause = failure.getNow(null);
         String reason = cause == null ? inactiveReason : String.valueOf(cause.getMessage());

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -77,13 +76,6 @@ public record CertificateFiles(Path certificate, Path key) {
         } catch (GeneralSecurityException e) {
             throw new IOException(algorithm + " keys are not supported for TLS (expected: EC or RSA)", e);
         }
-    }
-
-    /** Returns the later of the two modification times. */
-    FileTime lastModified() throws IOException {
-        FileTime certificateTime = Files.getLastModifiedTime(certificate);
-        FileTime keyTime = Files.getLastModifiedTime(key);
-        return certificateTime.compareTo(keyTime) > 0 ? certificateTime : keyTime;
     }
 
     boolean exist() {

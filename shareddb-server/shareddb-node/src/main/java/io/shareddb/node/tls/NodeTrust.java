@@ -9,8 +9,6 @@ import io.shareddb.node.config.internal.TrustConfig;
 import io.shareddb.node.layout.ClusterSecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public record NodeTrust(Optional<NodeTls> tls, List<ClusterSecret> secrets) {
     private static final Logger log = LoggerFactory.getLogger(NodeTrust.class);
-    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
 
     /**
      * Creates the credentials from the configuration. A standalone node without a secret generates one. Takes a few
@@ -47,7 +44,8 @@ public record NodeTrust(Optional<NodeTls> tls, List<ClusterSecret> secrets) {
         Optional<ClusterSecret> previous = trust.previous().map(other -> new ClusterSecret(other.value(), clusterName));
         Optional<NodeTls> tls = Optional.empty();
         if (trust.tls() && trust.files().isPresent()) {
-            tls = Optional.of(ofFiles(config.nodeName(), trust.files().get()));
+            TrustConfig.PemFiles files = trust.files().get();
+            tls = Optional.of(NodeTls.ofFiles(files.certificate(), files.key(), files.authorities()));
         } else if (trust.tls()) {
             tls = Optional.of(NodeTls.ofSecret(
                     config.nodeName(),
@@ -61,6 +59,14 @@ public record NodeTrust(Optional<NodeTls> tls, List<ClusterSecret> secrets) {
         }
         return new NodeTrust(
                 tls, Stream.concat(Stream.of(secret), previous.stream()).toList());
+    }
+
+    /** Lets {@code watcher} renew {@link #tls} from the files that {@code config} names, if there are any. */
+    public void watch(NodeConfig config, CertificateWatcher watcher) {
+        Optional<TrustConfig.PemFiles> files = config.trust().files();
+        if (tls.isPresent() && files.isPresent()) {
+            watcher.add(new NodeCertificate(tls.get(), files.get()));
+        }
     }
 
     /** Returns a string that identifies the current secret without revealing any key. */
@@ -79,17 +85,5 @@ public record NodeTrust(Optional<NodeTls> tls, List<ClusterSecret> secrets) {
     public AeadCipher sealer(Purpose purpose) {
         return new AeadCipher(
                 secrets.stream().map(secret -> secret.key(purpose)).toList());
-    }
-
-    private static NodeTls ofFiles(String node, TrustConfig.PemFiles files) throws IOException {
-        NodeTls tls = NodeTls.ofFiles(files.certificate(), files.key(), files.authorities());
-        if (tls.expiresAt().isBefore(Instant.now().plus(EXPIRY_WARNING_PERIOD))) {
-            log.warn(
-                    "{} will be refused by the other nodes after {}, when its certificate {} expires",
-                    node,
-                    tls.expiresAt(),
-                    files.certificate());
-        }
-        return tls;
     }
 }

@@ -3,7 +3,6 @@ package io.shareddb.node.tls;
 import io.shareddb.node.config.internal.AccessConfig.TlsConfig;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
-import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.proxy.config.ClientTls;
 import java.io.IOException;
 import java.util.Optional;
@@ -16,14 +15,15 @@ import javax.net.ssl.SSLContext;
  * @param admin the context of the admin port; empty if the port serves only plain HTTP
  */
 public record PortTls(ClientTls client, Optional<SSLContext> admin) {
-    /** Loads or creates the node's certificate if a port needs it, and registers it with {@code closer}. */
-    public static PortTls of(NodeConfig config, Closer closer) throws IOException {
+    /** Loads or creates the node's certificate if a port needs it, and registers it with {@code watcher}. */
+    public static PortTls of(NodeConfig config, CertificateWatcher watcher) throws IOException {
         TlsConfig tls = config.access().tls();
         boolean clientsUseTls = tls.mode() != TlsConfig.Mode.OFF;
         if (!clientsUseTls && (!tls.adminRequired() || config.ports().isLoopback())) {
             return new PortTls(ClientTls.NONE, Optional.empty());
         }
-        ServerCertificate certificate = closer.register("certificate", certificate(config));
+        ServerCertificate certificate = certificate(config);
+        watcher.add(certificate);
         ClientTls client = clientsUseTls
                 ? new ClientTls(certificate.context(), tls.mode() == TlsConfig.Mode.REQUIRE)
                 : ClientTls.NONE;

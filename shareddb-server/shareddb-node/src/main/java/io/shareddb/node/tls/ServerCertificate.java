@@ -3,22 +3,18 @@ package io.shareddb.node.tls;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.tls.PemFiles;
 import io.shareddb.log.tls.TlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.attribute.FileTime;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -26,30 +22,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS certificate that this node presents to clients, either supplied or self-signed. Thread-safe.
- *
- * <p>The files are reloaded when they change. Open sessions are not affected.
+ * The TLS certificate that this node presents to clients, either supplied or self-signed. A {@link CertificateWatcher}
+ * reloads it. Thread-safe.
  */
-public final class ServerCertificate implements AutoCloseable {
+public final class ServerCertificate implements CertificateSource {
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
-    private static final long POLL_INTERVAL_SECONDS = 10;
 
     private final CertificateFiles files;
+    private final Loader loader;
     private final CurrentKeyManager keyManager;
     private final SslContext context;
     private final SSLContext jdkContext;
-    private final ScheduledExecutorService scheduler =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("certificate"));
-    private FileTime lastModified;
+    private volatile List<LoadedCertificate> certificates;
 
-    private ServerCertificate(CertificateFiles files) throws IOException {
+    @FunctionalInterface
+    private interface Loader {
+        CertificateFiles.Content load() throws IOException;
+    }
+
+    private ServerCertificate(CertificateFiles files, Loader loader) throws IOException {
         this.files = files;
-        this.lastModified = files.lastModified();
-        this.keyManager = new CurrentKeyManager(files.read());
+        this.loader = loader;
+        this.keyManager = new CurrentKeyManager(loader.load());
         this.context = serverContext(keyManager, TlsProvider.fastest());
         this.jdkContext = jdkContext(keyManager);
-        var unused = scheduler.scheduleWithFixedDelay(
-                this::reloadIfChanged, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        this.certificates = list(keyManager.current());
     }
 
     /**
@@ -58,20 +55,22 @@ public final class ServerCertificate implements AutoCloseable {
      * @throws IOException if the files are missing or invalid; the message names the file
      */
     public static ServerCertificate fromFiles(CertificateFiles files) throws IOException {
-        return new ServerCertificate(files);
+        return new ServerCertificate(files, files::read);
     }
 
     /**
      * Loads a self-signed certificate from {@code files}, generating it first if necessary. Delete the files to get a
-     * new one.
+     * new one at the next reload.
      *
      * @param name the node's name
      * @param hosts the host names and addresses at which clients reach the node
      */
     public static ServerCertificate selfSigned(CertificateFiles files, String name, List<String> hosts)
             throws IOException {
-        generateIfNeeded(files, name, hosts);
-        return new ServerCertificate(files);
+        return new ServerCertificate(files, () -> {
+            generateIfNeeded(files, name, hosts);
+            return files.read();
+        });
     }
 
     /**
@@ -139,25 +138,41 @@ public final class ServerCertificate implements AutoCloseable {
         return jdkContext;
     }
 
-    /** Reloads the files if they have changed. Keeps the current certificate if they are invalid. */
-    synchronized void reloadIfChanged() {
-        try {
-            FileTime modified = files.lastModified();
-            if (!modified.equals(lastModified)) {
-                keyManager.set(files.read());
-                lastModified = modified;
-                log.info(
-                        "new certificate for clients: file={} until={}",
-                        files.certificate(),
-                        keyManager.current().certificate().getNotAfter().toInstant());
-            }
-        } catch (IOException e) {
-            log.warn("cannot reload the certificate for clients; keeping the old one: {}", e.getMessage());
-        }
+    @Override
+    public CertificateUse use() {
+        return CertificateUse.CLIENT;
     }
 
     @Override
-    public void close() {
-        scheduler.shutdownNow();
+    public List<Path> files() {
+        return List.of(files.certificate(), files.key());
+    }
+
+    @Override
+    public List<LoadedCertificate> certificates() {
+        return certificates;
+    }
+
+    @Override
+    public void reload(Instant now) throws IOException {
+        CertificateFiles.Content next = loader.load();
+        X509Certificate leaf = next.certificate();
+        if (!isValid(leaf, now) && isValid(keyManager.current().certificate(), now)) {
+            throw new IOException(files.certificate() + " is valid only from "
+                    + leaf.getNotBefore().toInstant() + " to "
+                    + leaf.getNotAfter().toInstant());
+        }
+        keyManager.set(next);
+        certificates = list(next);
+    }
+
+    private static boolean isValid(X509Certificate certificate, Instant now) {
+        return !now.isBefore(certificate.getNotBefore().toInstant())
+                && !now.isAfter(certificate.getNotAfter().toInstant());
+    }
+
+    /** Clients build their own path, so they need only those of the other certificates that continue the chain. */
+    private static List<LoadedCertificate> list(CertificateFiles.Content content) {
+        return LoadedCertificate.ofChain(CertificateUse.CLIENT, List.of(content.certificate()), content.chain());
     }
 }

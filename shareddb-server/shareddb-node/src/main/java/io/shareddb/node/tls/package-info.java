@@ -1,6 +1,6 @@
 /**
- * The certificate presented to clients, which is reloaded when its files change, and the credentials between nodes.
- * Start at {@link io.shareddb.node.tls.ServerCertificate}.
+ * The certificate presented to clients, and the credentials between nodes. Start at
+ * {@link io.shareddb.node.tls.CertificateWatcher}, which reloads all certificates and reports their expiry.
  */
 @ApiStatus.Internal
 @NullMarked

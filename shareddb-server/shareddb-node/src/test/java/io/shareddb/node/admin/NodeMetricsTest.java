@@ -10,6 +10,7 @@ import io.shareddb.api.admin.monitor.Health;
 import io.shareddb.api.admin.monitor.Quorum;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -18,6 +19,7 @@ import io.shareddb.proxy.stats.StatementSample;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +81,8 @@ class NodeMetricsTest {
                     () -> 7,
                     proxy,
                     engine,
-                    Optional::empty),
+                    Optional::empty,
+                    new CertificateWatcher("node1", InstantSource.system())),
             new DurationMetrics(() -> Map.of("log_sync", logSyncTimings), statements));
 
     @AfterEach

@@ -8,9 +8,11 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.testing.GoldenFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,8 @@ class RuntimeSettingsTest {
     private RuntimeSettings start() {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "MAX_CONNECTIONS", "50"), Map.of());
-        return new RuntimeSettings(config, new FileStateStore(directory));
+        return new RuntimeSettings(
+                config, new FileStateStore(directory), new CertificateWatcher("node", InstantSource.system()));
     }
 
     @Test

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -32,19 +32,16 @@ class ServerCertificateTest {
     @Test
     void generatesSelfSignedCertificateOnceWithOwnerOnlyKey() throws Exception {
         CertificateFiles files = files("own");
-        X509Certificate first;
-        try (ServerCertificate selfSigned =
-                ServerCertificate.selfSigned(files, "node", List.of("localhost", "127.0.0.1"))) {
-            assertThat(selfSigned.context().isServer()).isTrue();
-            first = files.read().certificate();
-        }
+        ServerCertificate selfSigned = ServerCertificate.selfSigned(files, "node", List.of("localhost", "127.0.0.1"));
+        assertThat(selfSigned.context().isServer()).isTrue();
+        X509Certificate first = files.read().certificate();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(files.key())))
                 .isEqualTo("rw-------");
         assertThat(first.getSubjectAlternativeNames()).hasSize(2);
-        ServerCertificate.selfSigned(files, "node", List.of("localhost")).close();
+        ServerCertificate.selfSigned(files, "node", List.of("localhost"));
         assertThat(files.read().certificate()).isEqualTo(first);
         Files.delete(files.certificate());
-        ServerCertificate.selfSigned(files, "node", List.of("localhost")).close();
+        ServerCertificate.selfSigned(files, "node", List.of("localhost"));
         assertThat(files.read().certificate()).isNotEqualTo(first);
     }
 
@@ -65,24 +62,15 @@ class ServerCertificateTest {
         CertificateFiles files = files("own");
         files.generate("first", List.of());
         X509Certificate first = files.read().certificate();
-        try (ServerCertificate certificate = ServerCertificate.fromFiles(files)) {
-            assertThat(presentedCertificate(certificate)).isEqualTo(first);
-            Files.writeString(files.certificate(), "nonsense");
-            touch(files.certificate(), 10);
-            certificate.reloadIfChanged();
-            assertThat(presentedCertificate(certificate)).isEqualTo(first);
-            files.generate("second", List.of());
-            touch(files.certificate(), 20);
-            certificate.reloadIfChanged();
-            assertThat(presentedCertificate(certificate)
-                            .getSubjectX500Principal()
-                            .getName())
-                    .isEqualTo("CN=second");
-        }
-    }
-
-    private static void touch(Path file, int seconds) throws IOException {
-        Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() + seconds * 1000L));
+        ServerCertificate certificate = ServerCertificate.fromFiles(files);
+        assertThat(presentedCertificate(certificate)).isEqualTo(first);
+        Files.writeString(files.certificate(), "nonsense");
+        assertThatThrownBy(() -> certificate.reload(Instant.now())).isInstanceOf(IOException.class);
+        assertThat(presentedCertificate(certificate)).isEqualTo(first);
+        files.generate("second", List.of());
+        certificate.reload(Instant.now());
+        assertThat(presentedCertificate(certificate).getSubjectX500Principal().getName())
+                .isEqualTo("CN=second");
     }
 
     /** Performs a handshake and returns the certificate that the client receives. */

@@ -7,10 +7,10 @@ import io.shareddb.log.tls.NodeTls;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.node.layout.NodeLayout;
-import io.shareddb.node.lifecycle.Closer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +57,8 @@ class TlsSettingsTest {
                 files.certificate().toString(),
                 "CLIENT_TLS_KEY",
                 files.key().toString()));
-        try (Closer closer = new Closer()) {
-            PortTls tls = PortTls.of(config, closer);
+        try (CertificateWatcher watcher = new CertificateWatcher("node", InstantSource.system())) {
+            PortTls tls = PortTls.of(config, watcher);
 
             assertThat(tls.admin().isPresent()).isEqualTo(adminUsesTls);
             assertThat(tls.client().required()).isEqualTo(client.equals("require"));
@@ -78,8 +78,8 @@ class TlsSettingsTest {
                 "CLUSTER_TLS_KEY",
                 files.key().toString()));
 
-        assertThat(NodeTrust.of(config).tls().map(NodeTls::expiresAt))
-                .contains(files.read().certificate().getNotAfter().toInstant());
+        assertThat(NodeTrust.of(config).tls().map(NodeTls::chain))
+                .contains(files.read().chain());
     }
 
     @Test

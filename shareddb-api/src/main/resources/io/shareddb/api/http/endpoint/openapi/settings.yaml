@@ -73,8 +73,15 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [name, issuer, expires]
-                      properties: {name: {type: string}, issuer: {type: string}, expires: {type: string, format: date-time}}
+                      required: [name, issuer, expires, state]
+                      properties:
+                        name: {type: string}
+                        issuer: {type: string}
+                        expires: {type: string, format: date-time}
+                        state:
+                          type: string
+                          enum: [valid, expiring, expired, spare]
+                          description: A spare authority is in the node's files, but has not issued its certificate.
   /v1/access/check:
     get:
       summary: Check whether clients can connect from an address
