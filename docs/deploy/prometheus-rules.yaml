@@ -113,6 +113,31 @@ groups:
         annotations:
           summary: "The backup target of {{ $labels.job }} cannot rebuild the present state"
           description: Archiving fails, has a gap, or has no backup to start from. See shareddb status.
+      - alert: SharedDbCertificateExpiresSoon
+        expr: shareddb_certificate_expiry_seconds and shareddb_certificate_renewals_due > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The {{ $labels.use }} {{ $labels.role }} certificate of {{ $labels.instance }} is valid only until
+            {{ $value | humanizeTimestamp }}
+          description: The command shareddb status names the certificate. See docs/how-to/secure.md.
+      - alert: SharedDbCertificateExpires
+        expr: shareddb_certificate_expiry_seconds < time() + 86400 and shareddb_certificate_renewals_due > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The {{ $labels.use }} {{ $labels.role }} certificate of {{ $labels.instance }} has expired, or expires
+            within a day
+          description: New connections fail after the expiry. Replace the files; the node needs no restart.
+      - alert: SharedDbCertificateNotLoaded
+        expr: shareddb_certificate_reload_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot load its {{ $labels.use }} certificate files"
+          description: The node keeps its previous certificates, but a restart can fail. See shareddb status.
       - alert: SharedDbUnknownOutcomes
         expr: increase(shareddb_proxy_unknown_outcomes_total[10m]) > 0
         labels: {severity: warning}
