@@ -9,6 +9,7 @@ import io.shareddb.log.NodeId;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -130,7 +131,8 @@ final class LeadershipWatch implements Consumer<RoleView> {
                 .orElse("");
     }
 
-    private static String describe(PeerStatus peer) {
+    /** Describes the problem of a former leader, or returns an empty string if none is known. */
+    static String describe(PeerStatus peer) {
         NodeStatus last = peer.lastKnown();
         if (last != null && NodeView.isStopping(last.state().name(), last.reason())) {
             return peer.reachable() ? NodeStatus.STOPPING : NodeView.WAS_STOPPED;
@@ -138,6 +140,11 @@ final class LeadershipWatch implements Consumer<RoleView> {
         if (!peer.reachable()) {
             return "is unreachable";
         }
-        return last == null || last.reason().isEmpty() ? "" : "reported: " + last.reason();
+        return last == null || last.reason().isEmpty() || onlyWarns(last) ? "" : "reported: " + last.reason();
+    }
+
+    /** A warning of a working leader can last for weeks, and does not explain a leader change. */
+    private static boolean onlyWarns(NodeStatus status) {
+        return status.writable() && status.conditions().equals(Set.of(NodeStatus.Condition.WARNING));
     }
 }

@@ -119,6 +119,19 @@ class EventDetectorTest {
     }
 
     @Test
+    void warningOfAWorkingLeaderIsNotReportedAsTheCause() {
+        assertThat(describeFormerLeader(status(NodeState.LEADING).withWarning("a certificate expires")))
+                .isEmpty();
+        assertThat(describeFormerLeader(status(NodeState.FAILED).withWarning("no disk")))
+                .isEqualTo("reported: no disk");
+    }
+
+    private static String describeFormerLeader(NodeStatus last) {
+        return LeadershipWatch.describe(
+                new FakeClusterState(true, last, last).peers().get(0));
+    }
+
+    @Test
     void switchoverEventNamesTheRequester() {
         ClusterEvent event = detectLeaderChange(new FakeClusterState(true), List.of(operation("switchover", "node2")));
         assertThat(event.text()).isEqualTo("node2 became the leader (switchover from node1)");
