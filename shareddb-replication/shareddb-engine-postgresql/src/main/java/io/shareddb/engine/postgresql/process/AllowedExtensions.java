@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The programs and settings with which a server treats the extensions in {@value #SETTING} as trusted. Immutable.
  *
- * <p>The server uses a mirror of its installation, which consists of symbolic links and changed control files. Before
+ * <p>The server uses a mirror of its installation, which consists of symbolic links and changed files. Before
  * version 18, a server finds these files only relative to its own program, so it runs from a copy in the mirror.
  */
 public record AllowedExtensions(Programs programs, ServerSettings settings) {
@@ -31,13 +32,6 @@ public record AllowedExtensions(Programs programs, ServerSettings settings) {
     private static final Logger log = LoggerFactory.getLogger(AllowedExtensions.class);
     private static final String CONTROL_PATH = "extension_control_path";
     private static final Pattern SHARE_PATH = Pattern.compile("(?m)^share_path=(.+)$");
-
-    /** Additions to scripts, by a pattern of the file name. The scripts reserve these operations for superusers. */
-    private static final Map<String, String> GRANTS = Map.of(
-            "pg_stat_statements--(1.6--1.7|1.10--1.11).sql",
-            "GRANT EXECUTE ON FUNCTION pg_stat_statements_reset TO pg_monitor;",
-            "postgis--[0-9.]+.sql", // A dump loads rows into this table.
-            "GRANT INSERT, UPDATE, DELETE ON spatial_ref_sys TO @extowner@;");
 
     /** Creates the mirror in {@code cache} unless it is current. After a failure, the server runs without a mirror. */
     public static AllowedExtensions prepare(Programs programs, ServerSettings settings, Path cache) {
@@ -80,28 +74,35 @@ public record AllowedExtensions(Programs programs, ServerSettings settings) {
         return new AllowedExtensions(programs, settings);
     }
 
-    /** Returns a mirror of {@code root}. An update of the installation leads to a new mirror. */
+    /** Returns a mirror of {@code root}. Another installation or other additions lead to a new mirror. */
     private static Path mirror(Path root, Path server, Path extensions, List<Path> controls, Path cache)
             throws IOException {
+        Map<Path, String> additions = additions(extensions, controls);
         List<Object> identity =
-                List.of(server, Files.getLastModifiedTime(server), Files.getLastModifiedTime(extensions), controls);
+                List.of(server, Files.getLastModifiedTime(server), Files.getLastModifiedTime(extensions), additions);
         Path mirror = cache.toAbsolutePath()
                 .resolve("postgresql-mirror-"
                         + UUID.nameUUIDFromBytes(identity.toString().getBytes(UTF_8)));
         Folders.buildOnce(mirror, target -> {
             Files.copy(server, unlink(root, server, target), StandardCopyOption.COPY_ATTRIBUTES);
-            for (Path control : controls) {
-                append(control, unlink(root, control, target), "trusted = true");
-            }
-            for (Path script : list(extensions)) {
-                for (Map.Entry<String, String> grant : GRANTS.entrySet()) {
-                    if (script.getFileName().toString().matches(grant.getKey())) {
-                        append(script, unlink(root, script, target), grant.getValue());
-                    }
-                }
+            for (Map.Entry<Path, String> addition : additions.entrySet()) {
+                append(addition.getKey(), unlink(root, addition.getKey(), target), addition.getValue());
             }
         });
         return mirror;
+    }
+
+    /** Returns the text to append to each control file and script, in a stable order. */
+    private static Map<Path, String> additions(Path extensions, List<Path> controls) throws IOException {
+        Map<Path, String> additions = new TreeMap<>();
+        List<Path> files = list(extensions);
+        for (Path control : controls) {
+            additions.put(control, "trusted = true");
+            String name = control.getFileName().toString().replaceFirst("\\.control$", "");
+            ExtensionScripts.additions(name, Files.readString(control, ISO_8859_1), files)
+                    .forEach((script, sql) -> additions.put(script, ";\n" + sql)); // A script may lack its last ";".
+        }
+        return additions;
     }
 
     private static Path commonParent(Path first, Path second) {
