@@ -2,6 +2,7 @@ package io.shareddb.server.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
@@ -10,6 +11,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -76,6 +78,29 @@ class PostgresSessionFailoverIT {
         notifier.succeed("NOTIFY \"Neü's\"");
         for (WireClient client : sessions) {
             assertThat(client.next().type()).isEqualTo(BackendMessages.NOTIFICATION_RESPONSE);
+        }
+    }
+
+    @Test
+    void newLeaderAllowsTheDefaultsThatAnEarlierVersionReserved() throws Exception {
+        try (Connection superuser = cluster.leader().connectSuperuser(database.name())) {
+            Sql.execute(superuser, "REVOKE SET ON PARAMETER shareddb.resume_listening FROM PUBLIC");
+        }
+        String alter =
+                "ALTER ROLE CURRENT_USER IN DATABASE " + database.name() + " SET shareddb.resume_listening = true";
+        WireClient admin = open(cluster.follower());
+        assertThat(admin.query(alter)).contains("ERROR 42501");
+        cluster.switchover();
+        admin.succeed(alter);
+        List<WireClient> listeners = new ArrayList<>();
+        for (TestNode node : cluster.nodes()) {
+            listeners.add(open(node, "LISTEN jobs"));
+        }
+
+        cluster.switchover();
+
+        for (WireClient listener : listeners) {
+            assertThat(listener.query("SELECT pg_listening_channels()")).contains("[jobs]");
         }
     }
 
@@ -193,6 +218,8 @@ class PostgresSessionFailoverIT {
         for (var session : ending.entrySet()) {
             assertThat(session.getValue().responses()).as(session.getKey()).containsExactly("FATAL 57P01");
         }
+        assertThat(ending.get("LISTEN jobs").lastMessage()).contains("ALTER ROLE", "shareddb.resume_listening");
+        assertThat(ending.get("a seed").lastMessage()).doesNotContain("shareddb.resume_listening");
         assertThat(portals.query("SHOW app.n")).contains("[1]");
         assertThat(unseen.query("SHOW work_mem")).contains("[6000kB]");
         assertThat(releasedUnseen.query("SELECT 1")).contains("[1]");
@@ -263,6 +290,25 @@ class PostgresSessionFailoverIT {
             others.forEach(node -> Processes.resume(node.operatorPid()));
         }
         cluster.awaitHealthy();
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void defaultOfADatabaseTurnsTheReplayOnUnlessTheSessionOverridesIt() throws IOException {
+        TestNode leader = cluster.leader();
+        TestNode follower = cluster.follower();
+        open(follower, "ALTER DATABASE " + database.name() + " SET shareddb.transaction_replay = on");
+        WireClient replayed = open(follower, "BEGIN", "INSERT INTO t VALUES (1)");
+        WireClient overriding =
+                open(follower, "SET shareddb.transaction_replay = off", "BEGIN", "INSERT INTO t VALUES (2)");
+
+        leader.kill();
+        leader.start();
+        cluster.awaitReady();
+
+        assertThat(replayed.query("COMMIT")).containsExactly("COMMIT", "ready I");
+        assertThat(overriding.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
+        assertThat(replayed.query("SELECT sum(n) FROM t")).contains("[1]");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.shareddb.engine.postgresql.managed;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.replication.WalCapture;
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.server.SuperuserAccess;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
@@ -75,6 +76,7 @@ final class Leadership implements CaptureSession {
                 lead();
                 engine.recordSlots(capture);
                 applySuperuserAccess();
+                allowSessionDefaults();
                 opened.complete(null);
                 if (throttles) {
                     DaemonThreads.start(
@@ -132,6 +134,15 @@ final class Leadership implements CaptureSession {
         } catch (SQLException e) {
             log.warn(
                     "cannot apply SUPERUSER_ACCESS={} until the next change of leader: {}", granted, FailureText.of(e));
+        }
+    }
+
+    /** Updates a database that an earlier version has set up. The cluster also works after a failure. */
+    private void allowSessionDefaults() {
+        try (Connection operator = engine.running().connection()) {
+            SessionOptions.allowDefaults(operator);
+        } catch (SQLException e) {
+            log.warn("cannot allow session options as defaults until the next change of leader: {}", FailureText.of(e));
         }
     }
 

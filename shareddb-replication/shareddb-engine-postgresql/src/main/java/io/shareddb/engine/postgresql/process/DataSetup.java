@@ -6,6 +6,7 @@ import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.postgresql.server.Accounts;
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.log.io.DurableFiles;
@@ -263,8 +264,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         Sql.execute(connection, "ALTER ROLE " + PostgresServer.CLUSTER_ROLE + " SET role = " + user);
         Accounts.inheritCreatedRoles(connection, PostgresServer.CLUSTER_ROLE);
         Sql.execute(connection, "GRANT SET ON PARAMETER session_replication_role TO " + user + " WITH GRANT OPTION");
-        // A custom setting can be the default of a role or a database only with this privilege.
-        Sql.execute(connection, "GRANT SET ON PARAMETER shareddb.consistency TO PUBLIC");
+        SessionOptions.allowDefaults(connection);
     }
 
     /** Adapts the roles of a database that {@code pg_upgrade} has brought from a cluster with version 15. */

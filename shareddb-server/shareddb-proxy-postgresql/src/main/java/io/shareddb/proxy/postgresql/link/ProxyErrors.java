@@ -27,6 +27,10 @@ public final class ProxyErrors {
             "57P01",
             "the connection to the engine was lost with session state that cannot be recreated, such as "
                     + "temporary tables, advisory locks or LISTEN; any open transaction was rolled back");
+    public static final ErrorResponse LISTENER_LOST = ErrorResponse.error(
+            "57P01",
+            STATE_LOST.message() + "; to let new sessions listen again on a new leader, although they may miss"
+                    + " notifications, run ALTER ROLE ... SET shareddb.resume_listening = on");
     public static final ErrorResponse IDENTITY_CHANGED = ErrorResponse.error(
             "57P01",
             "the session's role, its database or their default settings have changed, so the session cannot use this"

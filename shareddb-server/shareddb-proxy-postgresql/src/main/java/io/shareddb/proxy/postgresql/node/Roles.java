@@ -2,6 +2,7 @@ package io.shareddb.proxy.postgresql.node;
 
 import io.netty.channel.EventLoop;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.ProxyHost;
 import io.shareddb.proxy.postgresql.auth.Login;
@@ -22,13 +23,15 @@ public final class Roles {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final String VALID = "coalesce(rolvaliduntil > now(), true) AND rolpassword IS NOT NULL";
     // The order of the defaults is that of their precedence. A database's default does not ask for a local session.
-    private static final String FIND = """
+    private static final String FIND =
+            """
             SELECT rolpassword, rolcanlogin, %s, ARRAY(
                 SELECT entry FROM pg_db_role_setting, unnest(setconfig) AS entry
                 WHERE setrole IN (0, r.oid) AND setdatabase IN (0, d.oid)
-                    AND (entry ^@ '%s=' OR entry ^@ '%s=' AND setrole <> 0) ORDER BY setrole, setdatabase)
+                    AND (split_part(entry, '=', 1) = ANY ('{%s}') OR entry ^@ '%s=' AND setrole <> 0)
+                ORDER BY setrole, setdatabase)
             FROM pg_authid r LEFT JOIN pg_database d ON datname = ?::name WHERE rolname = ?::name AND %s
-            """.formatted(Role.IDENTITY, Refusals.CONSISTENCY, Login.READ_ONLY, VALID);
+            """.formatted(Role.IDENTITY, String.join(",", SessionOptions.NAMES), Login.READ_ONLY, VALID);
     private static final String USABLE =
             "SELECT rolname FROM pg_authid WHERE rolcanlogin AND " + VALID + " ORDER BY oid LIMIT 1000";
     private static final String MAY_SEE_ALL = "SELECT pg_has_role(?::name, 'pg_read_all_stats', 'USAGE')";

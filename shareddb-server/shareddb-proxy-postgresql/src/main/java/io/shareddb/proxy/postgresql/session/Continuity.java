@@ -1,6 +1,7 @@
 package io.shareddb.proxy.postgresql.session;
 
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.continuity.Journal;
 import io.shareddb.proxy.continuity.Verdict;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Event loop only.
  */
 final class Continuity {
-    private static final String SETTING = "shareddb.transaction_replay";
     private static final Effects UNREPEATABLE =
             Effects.of(Effect.LOCKS, Effect.ESCAPES, Effect.HIDES_STATE, Effect.EXPOSES_COMMITS, Effect.COPIES_IN);
     static final Effects ENDING = Effects.of(Effect.ENDS, Effect.COMMITS);
@@ -48,9 +48,9 @@ final class Continuity {
 
     boolean isEnabled() {
         return !session.isPeer()
-                && (session.setting(SETTING).isEmpty()
+                && (session.setting(SessionOptions.TRANSACTION_REPLAY).isEmpty()
                         ? session.node().config().transactionReplay()
-                        : session.isOn(SETTING));
+                        : session.isOn(SessionOptions.TRANSACTION_REPLAY));
     }
 
     /** Returns whether the batch is a forwarded autocommit write that gets a transaction block of its own. */

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.postgresql.session;
 
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.continuity.SessionValues;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes one batch to its {@code ReadyForQuery}, in one or more attempts. Event loop only. */
 final class Execution {
-    private static final String REPORT_ORIGIN = "shareddb.report_origin";
     private static final Verdict UNDECIDED = Verdict.of(true, Proof.MISSING, null);
     private static final Duration PROOF_MARGIN = Duration.ofSeconds(3);
 
@@ -393,7 +393,7 @@ final class Execution {
     private boolean reportsOrigin() {
         return switch (session.principal().origin()) {
             case API, READ_ONLY_API -> true;
-            case CLIENT -> session.isOn(REPORT_ORIGIN);
+            case CLIENT -> session.isOn(SessionOptions.REPORT_ORIGIN);
             case PEER -> false;
         };
     }

@@ -130,8 +130,15 @@ public final class ProxySession {
 
     /** Ends a session whose state was lost with its backend. A peer has the state of its session itself. */
     private void checkStateExists() {
-        if (session.backend() == null && (session.isPeer() ? session.isGreeted() : state.isPinned())) {
-            throw new FatalException(session.isPeer() ? ProxyErrors.NOT_LEADER : ProxyErrors.STATE_LOST);
+        if (session.backend() != null) {
+            return;
+        }
+        if (session.isPeer() && session.isGreeted()) {
+            throw new FatalException(ProxyErrors.NOT_LEADER);
+        }
+        if (!session.isPeer() && state.isPinned()) {
+            throw new FatalException(
+                    state.pins().contains(StateKind.LISTENER) ? ProxyErrors.LISTENER_LOST : ProxyErrors.STATE_LOST);
         }
     }
 

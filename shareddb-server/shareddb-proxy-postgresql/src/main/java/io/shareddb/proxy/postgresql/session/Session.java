@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.channel.EventLoop;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.Fields;
@@ -26,12 +27,14 @@ import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Obstacle;
 import io.shareddb.proxy.stats.ProxyCounter;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The data and the two connections of one session, which all its parts share. Event loop only. */
 final class Session {
+    private static final Pattern ON = Pattern.compile(SessionOptions.ON);
+
     private final ProxyNode node;
     private final Principal principal;
     private final long id;
@@ -151,10 +154,7 @@ final class Session {
 
     /** Returns whether a custom setting has one of PostgreSQL's spellings of true. */
     boolean isOn(String name) {
-        return switch (setting(name).toLowerCase(Locale.ROOT)) {
-            case "on", "true", "t", "yes", "y", "1" -> true;
-            default -> false;
-        };
+        return ON.matcher(setting(name)).matches();
     }
 
     /** Returns whether the client is in an aborted transaction that no backend has. */

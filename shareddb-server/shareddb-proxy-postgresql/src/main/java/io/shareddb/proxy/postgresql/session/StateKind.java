@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,7 +51,8 @@ public enum StateKind {
     SQL_PREPARED_STATEMENT("EXISTS (SELECT FROM pg_catalog.pg_prepared_statement() WHERE from_sql)"),
     /** A listener would miss the notifications between its two connections, which a client must accept explicitly. */
     LISTENER("EXISTS (SELECT FROM pg_catalog.pg_listening_channels())"
-            + " AND NOT coalesce(pg_catalog.current_setting('shareddb.resume_listening', true) = 'on', false)"),
+            + " AND NOT coalesce(pg_catalog.current_setting('" + SessionOptions.RESUME_LISTENING + "', true) ~ '"
+            + SessionOptions.ON + "', false)"),
     /** Custom settings with unknown names, and state that the proxy has not read or that is too large to copy. */
     UNKNOWN_STATE(Fate.ENDS_SESSION, ""),
     /**

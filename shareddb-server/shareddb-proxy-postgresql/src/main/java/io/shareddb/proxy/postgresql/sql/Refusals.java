@@ -1,6 +1,7 @@
 package io.shareddb.proxy.postgresql.sql;
 
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.config.Consistency;
 import java.util.Set;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The rules for statements and settings that would bypass the quorum or the operator. Stateless. */
 public final class Refusals {
     /** The setting that selects a session's {@link Consistency}. */
-    public static final String CONSISTENCY = "shareddb.consistency";
+    public static final String CONSISTENCY = SessionOptions.CONSISTENCY;
 
     /** The setting that makes a commit wait for the quorum. */
     public static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
