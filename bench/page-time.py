@@ -19,6 +19,7 @@ from mysql_systems import Family, engine_settings
 sys.path.append(str(CHECKOUT / ".ci/checks"))  # contains the applications
 
 from applications.application import expect
+from applications.families import MySql
 from applications.mediawiki import MediaWiki
 
 ARTICLE = "".join(f"== Section {n} ==\n{'Some text. ' * 40}[[Topic {n}]] [[Category:Topics]]\n" for n in range(10))
@@ -28,7 +29,7 @@ class Wiki(MediaWiki):
     """A running wiki with one article."""
 
     def __init__(self, testbed, target):
-        super().__init__(testbed, target.port(), "wiki_" + target.name.split()[-1].lower())
+        super().__init__(testbed, MySql(), target.port(), "wiki_" + target.name.split()[-1].lower())
         self.create_database()
         self.install()
         with open(self.environment["MW_CONFIG_FILE"], "a") as file:

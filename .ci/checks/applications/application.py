@@ -8,7 +8,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from harness import HOST, is_listening, kill_trees, run, sql, unprivileged_directory
+from harness import HOST, is_listening, kill_trees, run, unprivileged_directory
 
 ADMIN, PASSWORD = "admin", "only-for-loopback"
 TEXT = """It's "naïve" \\ 100% 日本語 😀"""  # needs escapes and four-byte characters
@@ -32,10 +32,11 @@ class Application(abc.ABC):
     Call `create_database`, `install` and `start` once, and then `use` any number of times.
     """
 
-    COLLATION = "utf8mb4_unicode_ci"
+    COLLATION = "utf8mb4_unicode_ci"  # on MariaDB and MySQL
     LOGGED_ERROR: str  # a regular expression that finds the errors in the server's output
 
-    def __init__(self, testbed, database_port, name=None):
+    def __init__(self, testbed, family, database_port, name=None):
+        self.family = family
         self.name = name or type(self).__name__.lower()  # also names the database and the account
         self.port, self.database_port = testbed.next_port(), database_port
         self.url = f"http://{HOST}:{self.port}"
@@ -46,10 +47,7 @@ class Application(abc.ABC):
         self._browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor)
 
     def create_database(self):
-        sql(self.database_port, f"""
-            CREATE DATABASE {self.name} CHARACTER SET utf8mb4 COLLATE {self.COLLATION};
-            CREATE USER {self.name} IDENTIFIED BY '{PASSWORD}';
-            GRANT ALL ON {self.name}.* TO {self.name};""")
+        self.family.create_database(self.database_port, self.name, self.COLLATION)
 
     @abc.abstractmethod
     def install(self):

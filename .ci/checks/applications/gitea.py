@@ -1,9 +1,11 @@
-"""Gitea, which uses XORM and the prepared statements of Go's driver."""
+"""Gitea, which uses XORM and the prepared statements of Go's drivers."""
 import shutil
 import textwrap
 
 from applications.application import ADMIN, PASSWORD, TEXT, Application, expect, keyword
 from harness import HOST, require_program
+
+DATABASE_TYPES = {"mysql": "mysql", "postgresql": "postgres"}
 
 
 class Gitea(Application):
@@ -20,7 +22,7 @@ class Gitea(Application):
             HTTP_PORT = {self.port}
             DISABLE_SSH = true
             [database]
-            DB_TYPE = mysql
+            DB_TYPE = {DATABASE_TYPES[self.family.name]}
             HOST = {HOST}:{self.database_port}
             NAME = {self.name}
             USER = {self.name}

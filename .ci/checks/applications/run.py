@@ -17,13 +17,16 @@ sys.path[:1] = [str(CHECKS), str(CHECKS.parents[1] / "bench")]  # contain this p
 from applications import checks
 from applications.application import expect
 from applications.ejabberd import Ejabberd
+from applications.families import MongoDb, MySql, PostgreSql
 from applications.gitea import Gitea
 from applications.keycloak import Keycloak
 from applications.mediawiki import MediaWiki
+from applications.parse import Parse
 from applications.redmine import Redmine
-from harness import Cluster, Engine, Testbed, say, sql
+from harness import Cluster, Engine, Testbed, say
 
-APPLICATIONS = {kind.__name__.lower(): kind for kind in (MediaWiki, Redmine, Gitea, Keycloak, Ejabberd)}
+APPLICATIONS = {MySql: (MediaWiki, Redmine, Gitea, Keycloak, Ejabberd), PostgreSql: (Gitea,), MongoDb: (Parse,)}
+FAMILIES = {family.name: family for family in APPLICATIONS}
 
 
 @contextlib.contextmanager
@@ -33,12 +36,13 @@ def step(what):
     say(f"{what}: {time.monotonic() - began:.0f} s")
 
 
-def exercise(testbed, port, names, rounds, maintenance=lambda: None):
+def exercise(testbed, family, port, kinds, rounds, maintenance=lambda: None):
     """Installs, uses and stops the applications, whose database server listens on `port`.
 
-    `maintenance` starts after the first round, and each application works until it has ended.
+    `kinds` has their classes by name. `maintenance` starts after the first round, and each application works until it
+    has ended.
     """
-    applications = [APPLICATIONS[name](testbed, port) for name in names]
+    applications = [kind(testbed, family, port) for kind in kinds.values()]
     for application in applications:
         with step(f"installed {application.name}"):
             application.create_database()
@@ -49,7 +53,7 @@ def exercise(testbed, port, names, rounds, maintenance=lambda: None):
         running = threads.submit(maintenance)
         list(threads.map(lambda application: keep_using(application, rounds, running), applications))
         running.result()
-    [[engine]] = sql(port, "SELECT VERSION()")
+    engine = family.version(port)
     for application in applications:
         expect(f"the errors in the log of {application.name}", application.logged_errors(), [])
         print(f"{application.name} {application.version()} works on {engine}", flush=True)
@@ -71,23 +75,24 @@ def switch_over_to_each_node(testbed, cluster):
             cluster.wait_until_ready()
 
 
-def run_on_cluster(testbed, options):
+def run_on_cluster(testbed, family, kinds, options):
     with step("started the cluster"):
-        cluster = Cluster(testbed, engine_binary=options.engine_binary, cache_classes=False)
+        cluster = Cluster(testbed, engine_binary=options.engine_binary, environment=family.settings,
+                          cache_classes=False)
     watch = checks.HealthWatch(cluster)
-    exercise(testbed, cluster.follower().port, options.only, options.rounds,
+    exercise(testbed, family, cluster.follower().port, kinds, options.rounds,
              lambda: switch_over_to_each_node(testbed, cluster))
     with step("verified a backup"):
-        checks.verify_backup(testbed, cluster, options.only)
+        checks.verify_backup(testbed, family, cluster, list(kinds))
     with step("compared the engines"):
-        checks.compare_engines(cluster, options.only)
+        checks.compare_engines(family, cluster, list(kinds))
     watch.require_no_incident(switchovers=len(cluster.nodes))
 
 
-def run_on_plain_engine(testbed, options):
+def run_on_plain_engine(testbed, family, kinds, options):
     tls = ("--tls-version=TLSv1.2,TLSv1.3", "--loose-auto-generate-certs=ON")  # Some drivers need it for MySQL's login.
     engine = Engine(testbed, options.engine_binary or packaged_engine(testbed), options=tls)
-    exercise(testbed, engine.port, options.only, options.rounds)
+    exercise(testbed, family, engine.port, kinds, options.rounds)
 
 
 def packaged_engine(parent):
@@ -98,16 +103,24 @@ def packaged_engine(parent):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", nargs="+", choices=APPLICATIONS, default=list(APPLICATIONS), metavar="NAME",
-                        help="any of %(choices)s; default: all")
-    parser.add_argument("--engine-binary", metavar="PATH", help="a mariadbd or a mysqld; default: the packaged MariaDB")
-    parser.add_argument("--plain", action="store_true", help="use one plain engine instead of a cluster")
+    parser.add_argument("family", nargs="?", choices=FAMILIES, default=MySql.name, help="default: %(default)s")
+    parser.add_argument("--only", nargs="+", metavar="NAME", help="some of the family's applications; default: all")
+    parser.add_argument("--engine-binary", metavar="PATH", help="default: the packaged engine, or mongod on the PATH")
+    parser.add_argument("--plain", action="store_true", help="use one plain MariaDB or MySQL instead of a cluster")
     parser.add_argument("--rounds", type=int, default=10, help="the uses of each application; default: %(default)s")
     parser.add_argument("--directory", help="keep data and logs in this new directory, which every user can reach")
     options = parser.parse_args()
+    family = FAMILIES[options.family]
+    kinds = {kind.__name__.lower(): kind for kind in APPLICATIONS[family]}
+    if options.only:
+        if not kinds.keys() >= set(options.only):
+            parser.error(f"--only: {' '.join(options.only)} (expected: any of {', '.join(kinds)})")
+        kinds = {name: kinds[name] for name in options.only}
+    if options.plain and family is not MySql:
+        parser.error(f"--plain needs the family {MySql.name}")
     with Testbed(options.directory) as testbed:
         try:
-            (run_on_plain_engine if options.plain else run_on_cluster)(testbed, options)
+            (run_on_plain_engine if options.plain else run_on_cluster)(testbed, family(), kinds, options)
         except Exception:
             testbed.show_logs(40)
             raise
