@@ -92,7 +92,9 @@ public record NodeStatus(
         /** The node works, but needs an administrator. */
         WARNING(""),
         /** A test write to the node's disk is overdue, so the leadership must not move there. */
-        DISK_SLOW("its disk is slow to answer");
+        DISK_SLOW("its disk is slow to answer"),
+        /** The certificate for other nodes has expired, so the node depends on the connections that are still open. */
+        CERTIFICATE_EXPIRED("");
 
         private final String text;
 

@@ -70,11 +70,13 @@ final class Redundancy {
 
     /**
      * Returns the voters that could store a commit now. Their own reports must agree with the leader's, because
-     * followers notice the loss of the leader before its last report expires.
+     * followers notice the loss of the leader before its last report expires. A failover needs new connections, which
+     * an expired certificate prevents.
      */
     private List<NodeView> dependableVoters(List<NodeView> nodes) {
         return nodes.stream()
                 .filter(node -> node.countsTowardQuorum() && node.hasWritableDisk() && followsLeader(id(node)))
+                .filter(node -> !node.conditions().contains(NodeStatus.Condition.CERTIFICATE_EXPIRED))
                 .toList();
     }
 

@@ -145,6 +145,13 @@ class RedundancyTest {
     }
 
     @Test
+    void voterWithAnExpiredCertificateIsNoReserveAlthoughItsConnectionsAreOpen() {
+        reports.computeIfPresent(
+                "c", (name, status) -> status.withCondition(NodeStatus.Condition.CERTIFICATE_EXPIRED, ""));
+        assertThat(viewOf("a").quorum().canLose()).isZero();
+    }
+
+    @Test
     void lastReportOfALostLeaderProvesNothing() {
         reports.put("b", status(NodeState.FOLLOWING, 0, null));
         assertThat(viewOf("b").quorum().canLose()).isZero();

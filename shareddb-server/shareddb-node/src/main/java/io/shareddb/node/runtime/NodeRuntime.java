@@ -57,6 +57,7 @@ import io.shareddb.node.member.RetiredLog;
 import io.shareddb.node.proxy.ProxySettings;
 import io.shareddb.node.proxy.ProxyView;
 import io.shareddb.node.tls.BackupAuthority;
+import io.shareddb.node.tls.CertificateUse;
 import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.node.tls.PortTls;
@@ -523,6 +524,9 @@ public final class NodeRuntime implements AutoCloseable {
             if (current.engine() != null) {
                 String version = current.engine().version();
                 current = current.withWarning(engineFactory.securityWarning(version, member.members()));
+            }
+            if (certificates.hasExpired(CertificateUse.NODE)) {
+                current = current.withCondition(Condition.CERTIFICATE_EXPIRED, "");
             }
             return addLoginProblem(current).withWarning(certificates.warning());
         }

@@ -91,6 +91,11 @@ public final class CertificateWatcher implements AutoCloseable {
         return certificate.state(clock.instant());
     }
 
+    /** Returns whether a certificate on which new connections for {@code use} depend has expired. */
+    public boolean hasExpired(CertificateUse use) {
+        return certificates().stream().anyMatch(loaded -> loaded.use() == use && state(loaded) == State.EXPIRED);
+    }
+
     /** Returns whether the files for {@code use} are unusable, so that the previous certificates remain. */
     public boolean isReloadFailing(CertificateUse use) {
         return watches.stream().anyMatch(watch -> watch.source.use() == use && watch.failure.isPresent());
