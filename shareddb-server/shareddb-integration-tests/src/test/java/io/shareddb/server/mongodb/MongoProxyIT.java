@@ -147,6 +147,26 @@ class MongoProxyIT {
     }
 
     @Test
+    void connectionLogsInAgainOnlyAsTheSameUserOrAfterALogout() throws Exception {
+        admin.runCommand(Document.parse("{createUser: 'second', pwd: 'p', roles: []}"));
+        try (WireClient wire = new WireClient(entry)) {
+            wire.finishLogin(wire.startLogin(cluster.user(), cluster.password()));
+            wire.finishLogin(wire.startLogin(cluster.user(), cluster.password()));
+            assertThat(wire.code("saslStart: 1, mechanism: 'SCRAM-SHA-256', " + WireClient.payload("n,,n=second,r=x")))
+                    .isEqualTo(18);
+            assertThat(wire.code("logout: 1, $db: 'proxy'")).isZero();
+            assertThat(wire.code("find: 'system.users'")).isZero();
+
+            assertThat(wire.code("logout: 1")).isZero();
+            assertThat(wire.code("find: 'system.users'")).isEqualTo(13);
+            wire.finishLogin(wire.startLogin("second", "p"));
+            assertThat(wire.call("connectionStatus: 1").toJson()).contains("second").doesNotContain("root");
+        } finally {
+            admin.runCommand(new Document("dropUser", "second"));
+        }
+    }
+
+    @Test
     void requestForHelpIsNoLogin() throws Exception {
         try (WireClient wire = new WireClient(entry)) {
             wire.call(wire.startLogin("root", "wrong").command() + ", help: true");
@@ -295,9 +315,15 @@ class MongoProxyIT {
                 WireClient guessing = new WireClient(entry);
                 WireClient replaying = new WireClient(entry);
                 WireClient outdated = new WireClient(entry);
+                WireClient legacy = new WireClient(entry);
                 MongoClient reader = MongoClients.create(uri)) {
             Document status = new Document("connectionStatus", 1);
             Object rights = reader.getDatabase("proxy").runCommand(status).get("authInfo");
+            home.runCommand(Document.parse("{createUser: 'legacy', pwd: 'p', roles: ['read']}"));
+            legacy.setLegacyDatabase("proxy");
+            legacy.finishLogin(legacy.startLogin("legacy", "p"));
+            assertThat(legacy.call("buildinfo: 1")).containsKey("version");
+            legacy.setLegacyDatabase("");
             outdated.finishLogin(outdated.startLogin("changed", "old"));
             admin.runCommand(Document.parse("{updateUser: 'changed', pwd: 'new'}"));
             WireClient.Proof right = halfway.startLogin(cluster.user(), cluster.password());
@@ -308,6 +334,7 @@ class MongoProxyIT {
 
             halfway.finishLogin(right);
             assertThat(halfway.code("find: 'system.users'")).isZero();
+            assertThat(legacy.code("find: 'items', $db: 'proxy'")).isZero();
             assertThat(guessing.code(wrong.command())).isEqualTo(18);
             assertThat(guessing.code("find: 'system.users'")).isEqualTo(13);
             assertThat(replaying.code(right.command())).isEqualTo(18);

@@ -9,6 +9,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -19,20 +20,44 @@ import javax.crypto.spec.SecretKeySpec;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.RawBsonDocument;
+import org.bson.codecs.BsonDocumentCodec;
 
 /** One connection without a driver, so that nothing retries or reconnects. */
 final class WireClient implements AutoCloseable {
+    private static final int OP_QUERY = 2004;
+
     private final Socket socket;
+    private String legacyDatabase = "";
 
     WireClient(TestNode node) throws IOException {
         socket = new Socket(node.host(), node.clientPort());
         socket.setSoTimeout(60_000);
     }
 
+    /** Sends the following commands as {@code OP_QUERY} to {@code database}. An empty name selects {@code OP_MSG}. */
+    void setLegacyDatabase(String database) {
+        legacyDatabase = database;
+    }
+
     BsonDocument call(String fields) throws IOException {
         BsonDocument command = BsonDocument.parse("{" + fields + "}");
+        if (!legacyDatabase.isEmpty()) {
+            return call(legacyQuery(command));
+        }
         command.putIfAbsent("$db", new BsonString("admin"));
         return call(Message.request(command).bytes());
+    }
+
+    private byte[] legacyQuery(BsonDocument command) {
+        byte[] namespace = (legacyDatabase + ".$cmd\0").getBytes(UTF_8);
+        ByteBuffer body = new RawBsonDocument(command, new BsonDocumentCodec())
+                .getByteBuffer()
+                .asNIO();
+        int length = Message.HEADER_BYTES + 3 * Integer.BYTES + namespace.length + body.remaining();
+        ByteBuffer query = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+        query.putInt(length).putInt(1).putInt(0).putInt(OP_QUERY);
+        return query.putInt(0).put(namespace).putInt(0).putInt(-1).put(body).array();
     }
 
     BsonDocument call(byte[] request) throws IOException {

@@ -181,6 +181,12 @@ public final class Message {
         return query.next() && query.is("$query") ? query.find("$query").children() : query;
     }
 
+    /** Returns the database of an {@code OP_QUERY}, whose body has no field {@code $db}. */
+    public String legacyDatabase() {
+        int end = BsonCursor.skipCString(bytes, SECTIONS_OFFSET, length()) - 1;
+        return WriteTargets.databaseOf(BsonCursor.text(bytes, SECTIONS_OFFSET, end));
+    }
+
     /** Returns the array whose first {@link #length} bytes are the message. The caller must not change it. */
     public byte[] bytes() {
         return bytes;

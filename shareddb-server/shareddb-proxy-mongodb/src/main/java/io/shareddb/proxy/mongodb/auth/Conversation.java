@@ -20,9 +20,12 @@ import org.bson.Document;
  * @param proof the client's proof in Base64; empty until the client has sent it
  */
 public record Conversation(Scram scram, String database, String user, String transcript, String proof) {
-    private static final Pattern CLIENT_FIRST = Pattern.compile("[ny],,(n=([^,\\x00]{1,1024}),r=[^,]{1,1024})");
+    /** The optional authorization identity {@code a} must be the user's own name, as in the engine. */
+    private static final Pattern CLIENT_FIRST = Pattern.compile(
+            "[ny],(?:a=([^,]{1,1024})(?=,n=\\1,))?,(?<bare>n=(?<user>[^,\\x00]{1,1024}),r=[^,]{1,1024})");
+
     private static final Pattern CLIENT_FINAL =
-            Pattern.compile("(c=[^,]{4},r=[^,]{1,2048}),p=([A-Za-z0-9+/]{27}=|[A-Za-z0-9+/]{43}=)");
+            Pattern.compile("(c=[^,]{4,2048},r=[^,]{1,2048}),p=([A-Za-z0-9+/]{27}=|[A-Za-z0-9+/]{43}=)");
 
     /** Reads a {@code saslStart}. The result is empty for other mechanisms and for invalid messages. */
     static Optional<Conversation> start(BsonCursor step, String database) {
@@ -30,11 +33,11 @@ public record Conversation(Scram scram, String database, String user, String tra
         if (!first.matches()) {
             return Optional.empty();
         }
-        String user = new String(first.group(2).getBytes(ISO_8859_1), UTF_8)
+        String user = new String(first.group("user").getBytes(ISO_8859_1), UTF_8)
                 .replace("=2C", ",")
                 .replace("=3D", "=");
         return Scram.named(step.find("mechanism").string())
-                .map(scram -> new Conversation(scram, database, user, first.group(1), ""));
+                .map(scram -> new Conversation(scram, database, user, first.group("bare"), ""));
     }
 
     Conversation withChallenge(BsonCursor reply) {

@@ -47,7 +47,10 @@ public final class Login {
         phase = conversation.isPresent() ? Phase.PROOF_SENT : Phase.ANONYMOUS;
     }
 
-    /** Observes a command that {@link Command#mayAuthenticate}. Returns an error if no engine may receive it. */
+    /**
+     * Observes a command that {@link Command#mayAuthenticate}. Returns an error if no engine may receive it. A new
+     * login of the same user ends the current one.
+     */
     public Optional<ProxyError> onRequest(Command command, BsonCursor body) {
         if (command.isHello()) {
             offeredClient = isLoggedIn() ? Optional.empty() : Identity.nested(body, "client");
@@ -72,8 +75,16 @@ public final class Login {
 
     private Optional<ProxyError> start(BsonCursor step, String database) {
         Optional<Conversation> started = Conversation.start(step, database);
-        if (isLoggedIn() || started.isEmpty()) {
-            return Optional.of(ProxyError.loginRefused("a connection logs in once, with SCRAM-SHA-256 or SCRAM-SHA-1"));
+        if (started.isEmpty()) {
+            return Optional.of(ProxyError.loginRefused("a connection logs in with SCRAM-SHA-256 or SCRAM-SHA-1"));
+        }
+        if (isLoggedIn()
+                && !(isLoggedInTo(database)
+                        && conversation
+                                .orElseThrow()
+                                .user()
+                                .equals(started.get().user()))) {
+            return Optional.of(ProxyError.loginRefused("the connection is logged in as another user"));
         }
         if (!admitsUser.test(started.get().user())) {
             return Optional.of(ProxyError.loginRefused(
@@ -104,6 +115,17 @@ public final class Login {
             }
         }
         return reply.find("code").number(0) == ProxyError.WRONG_PASSWORD.code() ? Result.DENIED : Result.NONE;
+    }
+
+    /** Ends the login if its user belongs to {@code database}, as the command {@code logout} does. */
+    public void logOut(String database) {
+        if (isLoggedInTo(database)) {
+            phase = Phase.ANONYMOUS;
+        }
+    }
+
+    private boolean isLoggedInTo(String database) {
+        return isLoggedIn() && conversation.orElseThrow().database().equals(database);
     }
 
     public Identity identity() {

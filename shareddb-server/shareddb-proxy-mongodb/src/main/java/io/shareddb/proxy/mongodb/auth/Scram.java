@@ -90,7 +90,15 @@ public enum Scram {
         }
     }
 
+    /** Returns the message of a step, which is binary or a string in Base64. The result is empty if it is invalid. */
     static String payload(BsonCursor step) {
-        return new String(step.find("payload").binary(), ISO_8859_1);
+        BsonCursor payload = step.find("payload");
+        try {
+            String text = payload.string();
+            return new String(
+                    text.isEmpty() ? payload.binary() : Base64.getDecoder().decode(text), ISO_8859_1);
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
     }
 }

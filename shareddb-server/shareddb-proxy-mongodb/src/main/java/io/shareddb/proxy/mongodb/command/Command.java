@@ -89,6 +89,9 @@ public record Command(
                 database = field.string();
             }
         }
+        if (request.envelope().legacy()) {
+            database = request.legacyDatabase();
+        }
         Scope inside = starts ? Scope.NEW_TRANSACTION : Scope.OPEN_TRANSACTION;
         Scope outside = numbered ? Scope.RETRYABLE_WRITE : Scope.NONE;
         return new Command(

@@ -74,8 +74,8 @@ public final class CommandRules {
 
     private static @Nullable String reason(Command command, Message request) {
         String name = command.name();
-        if (command.envelope().legacy() && !command.isHello()) {
-            return "OP_QUERY is supported only for hello; use a newer driver";
+        if (command.envelope().legacy() && !command.mayAuthenticate() && !name.equalsIgnoreCase("buildInfo")) {
+            return "OP_QUERY is supported only for hello, the login and buildInfo; use a newer driver";
         }
         if (command.mayAuthenticate() && !command.envelope().expectsReply()) {
             return "a handshake needs a reply";
@@ -93,7 +93,7 @@ public final class CommandRules {
         return switch (name) {
             case "shutdown", "dropConnections" -> "the operators manage the engines and their connections";
             case "setDefaultRWConcern" -> checkDefaultConcern(request.body().find("defaultWriteConcern"));
-            case "authenticate", "logout" -> "a connection logs in once, with SCRAM";
+            case "authenticate" -> "a connection logs in with SCRAM";
             case "fsync", "fsyncUnlock" ->
                 name.equals("fsyncUnlock") || isSet(request.body().find("lock"))
                         ? "a locked primary stops the cluster; use 'shareddb backup'"

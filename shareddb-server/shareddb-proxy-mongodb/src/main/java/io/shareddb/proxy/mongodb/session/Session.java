@@ -170,20 +170,31 @@ public final class Session implements ManagedSession {
             return false;
         }
         Command command = Command.of(request);
-        if (!login.isLoggedIn()) {
+        boolean wasLoggedIn = login.isLoggedIn();
+        if (!wasLoggedIn) {
             rules.checkAnonymous(command, login.user(), client.channel()).ifPresent(this::end);
         }
         Optional<ProxyError> refusal = inspect(command, request);
         lastCommand = command;
-        if (refusal.isEmpty()) {
-            exchange = new Exchange(command, request);
+        if (refusal.isPresent()) {
+            answerLocally(command, CommandRules.replyToRefused(command, refusal.get()));
+        } else if (command.name().equals("logout")) {
+            login.logOut(command.database());
+            answerLocally(command, command.envelope().reply(new Document("ok", 1.0).toBsonDocument()));
         } else {
-            memory.releaseCommand();
-            if (command.envelope().expectsReply()) {
-                client.write(CommandRules.replyToRefused(command, refusal.get()));
-            }
+            exchange = new Exchange(command, request);
+        }
+        if (wasLoggedIn && !login.isLoggedIn()) {
+            forwarder.close(); // A backend keeps its login, so the next request opens an anonymous one.
         }
         return true;
+    }
+
+    private void answerLocally(Command command, Message reply) {
+        memory.releaseCommand();
+        if (command.envelope().expectsReply()) {
+            client.write(reply);
+        }
     }
 
     private Optional<ProxyError> inspect(Command command, Message request) {

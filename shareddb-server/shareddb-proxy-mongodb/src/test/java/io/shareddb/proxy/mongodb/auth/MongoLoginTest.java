@@ -7,6 +7,7 @@ import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.ProxyError;
 import java.net.InetSocketAddress;
+import java.util.Base64;
 import java.util.Optional;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -54,6 +55,20 @@ class MongoLoginTest {
         assertThat(refusalOf(start("PLAIN", "n,,n=app,r=a"))).isPresent();
         assertThat(refusalOf(start("SCRAM-SHA-256", "n,a=root,n=app,r=a"))).isPresent();
         assertThat(refusalOf(startAs("root\0app"))).isPresent();
+    }
+
+    @Test
+    void firstMessageMayNameTheUserTwiceOrBeInBase64() {
+        assertThat(refusalOf(start("SCRAM-SHA-256", "n,a=app,n=app,r=a"))).isEmpty();
+        assertThat(login.user()).isEqualTo("app");
+
+        String start = "{saslStart: 1, $db: 'shop', mechanism: 'SCRAM-SHA-1', payload: '%s'}";
+        String payload = Base64.getEncoder().encodeToString("n,,n=other,r=a".getBytes(UTF_8));
+        assertThat(refusalOf(Message.request(BsonDocument.parse(start.formatted(payload)))))
+                .isEmpty();
+        assertThat(login.user()).isEqualTo("shop.other");
+        assertThat(refusalOf(Message.request(BsonDocument.parse(start.formatted("?")))))
+                .isPresent();
     }
 
     @Test

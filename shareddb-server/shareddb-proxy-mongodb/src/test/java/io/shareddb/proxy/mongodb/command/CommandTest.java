@@ -25,7 +25,7 @@ class CommandTest {
             true  | shutdown: 1
             true  | dropConnections: 1
             true  | authenticate: 1, mechanism: 'MONGODB-X509'
-            true  | logout: 1
+            false | logout: 1
             true  | fsyncUnlock: 1
             false | fsync: 1
             true  | replSetStepDown: 5
@@ -154,14 +154,16 @@ class CommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, isMaster", "true, dropDatabase"})
-    void legacyQueryServesOnlyTheHandshake(boolean refused, String command) {
+    @CsvSource({"false, isMaster", "false, saslStart", "false, saslContinue", "false, buildinfo", "true, dropDatabase"})
+    void legacyQueryServesOnlyTheHandshakeAndTheLogin(boolean refused, String command) {
         byte[] modern = message(command + ": 1").bytes();
         int bodyOffset = Message.HEADER_BYTES + 5;
         ByteBuf query = Unpooled.buffer().writeZero(12).writeIntLE(2004).writeIntLE(0); // OP_QUERY without flags
         query.writeBytes("local.$cmd\0".getBytes(StandardCharsets.UTF_8)).writeZero(8);
         query.writeBytes(modern, bodyOffset, modern.length - bodyOffset).setIntLE(0, query.readableBytes());
 
-        assertThat(isRefused(Message.readRequest(ByteBufUtil.getBytes(query)))).isEqualTo(refused);
+        Message request = Message.readRequest(ByteBufUtil.getBytes(query));
+        assertThat(isRefused(request)).isEqualTo(refused);
+        assertThat(Command.of(request).database()).isEqualTo("local");
     }
 }
