@@ -53,13 +53,16 @@ class MongoProxyIT {
     }
 
     @Test
-    void onlyDriversSeeAMongos() throws Exception {
+    void driversAndApplicationsSeeAMongosWithoutASetName() throws Exception {
         try (WireClient wire = new WireClient(entry)) {
             assertThat(wire.call("hello: 1, compression: ['zlib']"))
                     .containsEntry("msg", new BsonString("isdbgrid"))
                     .doesNotContainKeys("setName", "hosts", "topologyVersion", "compression");
         }
-        assertThat(admin.runCommand(new Document("hello", 1))).containsKey("setName");
+        assertThat(admin.runCommand(new Document("hello", 1)))
+                .containsEntry("msg", "isdbgrid")
+                .containsEntry("hosts", List.of())
+                .doesNotContainKeys("setName", "primary", "me");
     }
 
     @Test
@@ -127,7 +130,7 @@ class MongoProxyIT {
     @Test
     void fullDumpReplacesTheData(@TempDir Path directory) throws Exception {
         items.insertOne(new Document("_id", "dumped"));
-        runTool(directory, "mongodump", "--out=dump");
+        runTool(directory, "mongodump", "--oplog");
         items.insertOne(new Document("_id", "later"));
 
         runTool(directory, "mongorestore", "--drop");
@@ -160,7 +163,9 @@ class MongoProxyIT {
             assertThat(wire.code("logout: 1")).isZero();
             assertThat(wire.code("find: 'system.users'")).isEqualTo(13);
             wire.finishLogin(wire.startLogin("second", "p"));
-            assertThat(wire.call("connectionStatus: 1").toJson()).contains("second").doesNotContain("root");
+            assertThat(wire.call("connectionStatus: 1").toJson())
+                    .contains("second")
+                    .doesNotContain("root");
         } finally {
             admin.runCommand(new Document("dropUser", "second"));
         }

@@ -134,6 +134,12 @@ class MongoTopologyIT {
         try (TestCluster cluster =
                         builder().nodes(2).set(Setting.REPLICA_SET_NAME, "rs0").start();
                 MongoClient client = Mongo.connect(cluster.follower(), "&replicaSet=rs0&heartbeatFrequencyMS=500")) {
+            Document hello = client.getDatabase("admin").runCommand(new Document("hello", 1));
+            assertThat(hello).containsEntry("setName", "rs0");
+            assertThat(hello.getList("hosts", String.class))
+                    .containsExactlyInAnyOrderElementsOf(cluster.nodes().stream()
+                            .map(node -> node.host() + ":" + node.clientPort())
+                            .toList());
             ReplicaSet.notes(client).insertOne(new Document());
             for (int i = 0; i < 3; i++) { // Each step-down needs the previous primary to be electable.
                 cluster.switchover();

@@ -11,7 +11,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
- * Rewrites the primary's successful reply to a handshake, whose members no client can reach. A handshake does not
+ * Rewrites the primary's successful reply to {@code hello}, whose replica set no client can reach. A handshake does not
  * reveal whether the URI names a replica set, so a setting chooses between the two forms. Stateless.
  */
 public final class Hello {
@@ -21,11 +21,18 @@ public final class Hello {
 
     private Hello() {}
 
-    /** Presents the node as a {@code mongos}, so that drivers keep the address that they dialed. */
-    public static BsonDocument asRouter(Message reply) {
+    /**
+     * Presents the node as a {@code mongos}, so that drivers keep the address that they dialed. An application's own
+     * request also gets an empty list of hosts, without which {@code mongodump} would refuse to read the oplog.
+     */
+    public static BsonDocument asRouter(Command request, Message reply) {
         BsonDocument hello = Commands.without(reply.body().decode(), HIDDEN_FIELDS);
-        return Commands.without(hello, "setName", "setVersion", "hosts", "secondary", "electionId", "lastWrite")
-                .append("msg", new BsonString("isdbgrid"));
+        List.of("setName", "setVersion", "hosts", "secondary", "electionId", "lastWrite")
+                .forEach(hello::remove);
+        if (request.kind() == Command.Kind.HELLO) {
+            hello.put("hosts", new BsonArray());
+        }
+        return hello.append("msg", new BsonString("isdbgrid"));
     }
 
     /** Presents the node as a member of a replica set, whose hosts are the client ports of all nodes. */

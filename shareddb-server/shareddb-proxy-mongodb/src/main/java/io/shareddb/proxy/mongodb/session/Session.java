@@ -257,14 +257,14 @@ public final class Session implements ManagedSession {
         Command command = finished.command();
         withholdsVerdict = false;
         rules.onLogin(command, id, result).ifPresent(this::end);
-        boolean rewrites = command.kind() == Command.Kind.HANDSHAKE && finished.succeeded() && !isPeer();
-        client.write(rewrites ? command.envelope().reply(rewriteHello(reply)) : reply);
+        boolean rewrites = command.isHello() && finished.succeeded() && !isPeer();
+        client.write(rewrites ? command.envelope().reply(rewriteHello(command, reply)) : reply);
     }
 
-    private BsonDocument rewriteHello(Message reply) {
+    private BsonDocument rewriteHello(Command command, Message reply) {
         String setName = node.logins().replicaSetName();
         BsonDocument hello = setName.isEmpty() || origin == Origin.API
-                ? Hello.asRouter(reply)
+                ? Hello.asRouter(command, reply)
                 : Hello.asMember(reply, setName, node.host().allEndpoints(), forwarder.isLocal());
         return hello.append("maxMessageSizeBytes", new BsonInt32(node.maxMessageBytes()));
     }
