@@ -60,7 +60,7 @@ public interface ReplicaSetEngine extends Engine {
      * Changes the replica set toward {@code members}, one safe step at a time. Primary only. After a normal return, the
      * set has no other member.
      *
-     * @return false if a voter has not received its vote yet, because it is still copying data
+     * @return false if work remains for a later call, for example because a new voter is still copying data
      */
     boolean reconfigure(Members members);
 

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +74,32 @@ class MongoTopologyIT {
             survivor.kill();
             set.add(added, "moved");
             set.assertEverywhere("before", "alone", "moved");
+        }
+    }
+
+    @Test
+    void indexBuildEndsWhenItsMissingVoterHasBeenRemoved() throws Exception {
+        try (TestCluster cluster = builder().start();
+                MongoClient client = Mongo.connect(cluster.leader());
+                MongoClient engine = Mongo.connectEngine(cluster.leader())) {
+            ReplicaSet.notes(client).insertOne(new Document());
+            TestNode lost = cluster.follower();
+            lost.killEngine();
+            lost.kill();
+            CompletableFuture<String> build = CompletableFuture.supplyAsync(
+                    () -> ReplicaSet.notes(client).createIndex(new Document("city", 1)),
+                    task -> new Thread(task).start());
+            Poll.until(
+                    "both remaining voters have built the index",
+                    ReplicaSet.TIMEOUT,
+                    () -> engine.getDatabase("config")
+                                    .getCollection("system.indexBuilds")
+                                    .countDocuments(Document.parse("{commitReadyMembers: {$size: 2}}"))
+                            == 1);
+
+            ReplicaSet.run(cluster.leader(), "node", "remove", lost.name(), "--yes", "--wait");
+
+            assertThat(build).succeedsWithin(ReplicaSet.TIMEOUT).isEqualTo("city_1");
         }
     }
 

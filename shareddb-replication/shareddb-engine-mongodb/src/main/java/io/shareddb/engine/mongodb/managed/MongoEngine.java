@@ -51,6 +51,10 @@ final class MongoEngine implements ReplicaSetEngine {
                 {$not: '$spec.unique'}, {$not: '$spec.sparse'}]}},
               {$match: {'names.1': {$exists: true}}}, {$project: {_id: 0}}, {$limit: 1}]}""";
 
+    private static final String INDEX_BUILDS_WITH_VOTES = """
+            {find: 'system.indexBuilds', filter: {'commitReadyMembers.0': {$exists: true}},
+             projection: {commitReadyMembers: 1}, batchSize: 1000, singleBatch: true, readConcern: {level: 'local'}}""";
+
     private final Mongod server;
     private final String cluster;
     private final Credentials account;
@@ -200,13 +204,39 @@ final class MongoEngine implements ReplicaSetEngine {
             ReplicaSetConfig config = readConfig();
             Optional<ReplicaSetConfig> next = config.next(members, healthy);
             if (next.isEmpty()) {
-                return config.matches(members);
+                boolean recounted = recountIndexVotes();
+                return recounted && config.matches(members);
             }
             if (!next.get().hasQuorum(healthy)) {
                 throw new EngineException("no majority of " + next.get() + " would have the data and be reachable");
             }
             server.admin(new Document("replSetReconfig", next.get().document()), LEADER_READ_TIMEOUT);
             log.info("changed the replica set: members={}", next.get());
+        }
+    }
+
+    /**
+     * Lets the index builds finish that have waited only for a former voter. The engine checks a build's commit quorum
+     * when a vote arrives, but not when its members change, so this method repeats a vote that the engine has recorded.
+     *
+     * @return false if a later call must try again, for example because one of the builds has just ended
+     */
+    private boolean recountIndexVotes() {
+        try {
+            BsonDocument reply = server.run("config", BsonDocument.parse(INDEX_BUILDS_WITH_VOTES), LEADER_READ_TIMEOUT);
+            for (BsonValue entry : reply.getDocument("cursor").getArray("firstBatch")) {
+                BsonDocument build = entry.asDocument();
+                server.admin(
+                        new BsonDocument("voteCommitIndexBuild", build.getBinary("_id"))
+                                .append(
+                                        "hostAndPort",
+                                        build.getArray("commitReadyMembers").get(0)),
+                        LEADER_READ_TIMEOUT);
+            }
+            return true;
+        } catch (EngineException e) {
+            log.debug("cannot recount the votes of the index builds now", e);
+            return false;
         }
     }
 

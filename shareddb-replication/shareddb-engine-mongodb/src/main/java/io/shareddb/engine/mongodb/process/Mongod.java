@@ -139,8 +139,13 @@ public final class Mongod {
      * @throws EngineException if the command fails; see {@link #errorCode}
      */
     public BsonDocument admin(Bson command, Duration timeout) {
+        return run("admin", command, timeout);
+    }
+
+    /** Runs a command like {@link #admin(Bson, Duration)}, in any database. */
+    public BsonDocument run(String database, Bson command, Duration timeout) {
         try {
-            return client.getDatabase("admin")
+            return client.getDatabase(database)
                     .withTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .runCommand(command, BsonDocument.class);
         } catch (MongoException | IllegalStateException e) { // The latter comes from a closed client.
