@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.MongoException;
+import com.mongodb.MongoNamespace;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
@@ -34,6 +36,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.conversions.Bson;
@@ -119,6 +123,45 @@ class MongoBackupIT {
         assertThat(api.preview("/v1/restore", "{'toSeq':'" + backup.path("seq").asText() + "'}")
                         .get("tables"))
                 .isEmpty();
+    }
+
+    @Test
+    void changeStreamsOnRestoredCollectionsFailAndOthersContinue() throws Exception {
+        run("{insert: 'replaced', documents: [{_id: 1}]}");
+        String request = "{'toTime':'%s','only':['%s.replaced','%<s.dropped']}".formatted(Instant.now(), name);
+        run("{insert: 'dropped', documents: [{_id: 1}]}\n{create: 'spared'}");
+        MongoCollection<Document> replaced = database.getCollection("replaced");
+        List<Bson> inserts = List.of(Document.parse("{$match: {operationType: 'insert', 'ns.coll': 'replaced'}}"));
+        try (var unfiltered = replaced.watch().cursor();
+                var filtered = replaced.watch(inserts).cursor();
+                var ofDatabase = database.watch(inserts).cursor();
+                var dropped = database.getCollection("dropped").watch().cursor();
+                var spared = database.getCollection("spared").watch().cursor()) {
+            replaced.insertOne(new Document("_id", 2));
+            BsonDocument token = unfiltered.next().getResumeToken();
+            filtered.next();
+            ofDatabase.next();
+
+            api.run("/v1/restore", request);
+
+            List<ThrowingCallable> reads =
+                    List.of(unfiltered::next, filtered::next, ofDatabase::next, dropped::next, () -> replaced.watch()
+                            .resumeAfter(token)
+                            .cursor()
+                            .next());
+            assertThat(reads).allSatisfy(read -> assertThatThrownBy(read)
+                    .hasMessageContainingAll("ChangeStreamHistoryLost", "a restore has replaced or dropped"));
+            assertThat(database.listCollectionNames()).containsExactlyInAnyOrder("replaced", "spared");
+            database.getCollection("spared").renameCollection(new MongoNamespace(name, "renamed"));
+            assertThat(List.of(spared.next(), spared.next()))
+                    .as("a client's own rename ends a stream as on a plain server")
+                    .extracting(ChangeStreamDocument::getOperationTypeString)
+                    .containsExactly("rename", "invalidate");
+        }
+        try (var reopened = replaced.watch().cursor()) {
+            replaced.insertOne(new Document("_id", 3));
+            assertThat(reopened.next().getFullDocument()).containsEntry("_id", 3);
+        }
     }
 
     @Test

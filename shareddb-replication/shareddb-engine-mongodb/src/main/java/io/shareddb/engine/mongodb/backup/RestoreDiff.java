@@ -121,7 +121,7 @@ final class RestoreDiff {
         tables.add(copy.change());
         steps.add(new Step(
                 Action.RENAME, namespace, document("from", copy.staging().toString())));
-        warnings.add("Cursors and change streams on the replaced collections end.");
+        warnings.add("Cursors and change streams on the replaced collections end with an error.");
         if (copy.collection().expiresDocuments()) {
             warnings.add(
                     namespace.visible() + " has a TTL, so the engine will delete the documents that have expired.");

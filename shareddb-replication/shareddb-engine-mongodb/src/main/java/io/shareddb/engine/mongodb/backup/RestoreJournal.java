@@ -13,6 +13,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicated record of a running restore, from which any leader can complete or undo it. Not thread-safe.
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the remaining steps. A step is deleted once it is done, so only the first one can run twice.
  */
 final class RestoreJournal {
+    private static final Logger log = LoggerFactory.getLogger(RestoreJournal.class);
     private static final int INDEX_BUILD_IN_PROGRESS = 12587;
 
     /** The kinds of steps, in the order in which they must run to avoid conflicts between names. */
@@ -135,7 +138,7 @@ final class RestoreJournal {
         }
         switch (action) {
             case DELETE -> storage.apply(List.of(document("op", "d", "ns", namespace.toString(), "o", argument)));
-            case DROP -> storage.drop(namespace);
+            case DROP -> drop(namespace);
             case RENAME -> replace(Namespace.of(argument, "from"), argument.get("uuid"), namespace);
             case PUT -> {
                 if (!storage.exists(namespace)) {
@@ -150,14 +153,34 @@ final class RestoreJournal {
         if (id == null ? !storage.exists(staged) : storage.id(namespace).equals(Optional.of(id))) {
             return; // The previous leader has renamed the collection.
         }
+        rename(staged, namespace, namespace);
+    }
+
+    /** Gives a collection a staging name first, by which change streams tell a restore from a client's drop. */
+    private void drop(Namespace namespace) {
         try {
-            storage.rename(staged, namespace, false);
+            if (!namespace.isSystem() && storage.exists(namespace)) {
+                rename(namespace, namespace.newStaging(), namespace);
+            }
+        } catch (MongoCommandException e) {
+            if (Storage.isTransient(e)) {
+                throw e;
+            }
+            log.warn("cannot notify the change streams on {}: {}", namespace, e.getErrorMessage());
+        }
+        storage.drop(namespace);
+    }
+
+    /** Renames a collection. {@code live} is the name that clients use, whose index builds would prevent that. */
+    private void rename(Namespace from, Namespace to, Namespace live) {
+        try {
+            storage.rename(from, to, false);
         } catch (MongoCommandException e) {
             if (e.getErrorCode() != INDEX_BUILD_IN_PROGRESS) {
                 throw e;
             }
-            storage.drop(namespace); // Unlike a rename, a drop aborts the build.
-            storage.rename(staged, namespace, false);
+            storage.write("dropIndexes", live, "index", "*"); // This command also aborts the builds.
+            storage.rename(from, to, false);
         }
     }
 }

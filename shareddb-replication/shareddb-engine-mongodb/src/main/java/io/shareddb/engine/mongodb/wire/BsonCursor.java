@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.bson.BsonBinaryReader;
 import org.bson.BsonDocument;
 import org.bson.BsonType;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
+import org.bson.io.BsonOutput;
 
 /**
  * Iterates over the fields of one BSON document without decoding them. The cursor checks the bounds of each field that
@@ -67,6 +70,10 @@ public final class BsonCursor {
     /** Decodes at most 1,024 bytes, which exceeds every legal name of a command or a namespace. */
     static String text(byte[] bytes, int from, int to) {
         return new String(bytes, from, Math.min(to - from, 1024), UTF_8);
+    }
+
+    int start() {
+        return start;
     }
 
     int end() {
@@ -156,6 +163,21 @@ public final class BsonCursor {
     /** Returns a copy of a binary value, or no bytes for other types. */
     public byte[] binary() {
         return type == BsonType.BINARY ? Arrays.copyOfRange(bytes, value + 5, next) : new byte[0];
+    }
+
+    /** Returns whether the current field is a nested document. */
+    public boolean isDocument() {
+        return type == BsonType.DOCUMENT;
+    }
+
+    /** Writes the current field unchanged, with its type and its name. */
+    public void copyField(BsonOutput out) {
+        out.writeBytes(bytes, name - 1, next - name + 1);
+    }
+
+    /** Returns a reader of the whole document, which shares its bytes. */
+    public BsonBinaryReader reader() {
+        return new BsonBinaryReader(ByteBuffer.wrap(bytes, start, end() - start).slice());
     }
 
     /** Returns an integer, a double or a boolean as a number, and {@code otherwise} for other types. */

@@ -5,11 +5,14 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.bson.BsonDocument;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
+import org.bson.io.BasicOutputBuffer;
+import org.bson.io.BsonOutput;
 
 /**
  * One complete message. Numbers are little endian. Not thread-safe.
@@ -206,6 +209,18 @@ public final class Message {
     /** Returns a new cursor over the command or the reply. */
     public BsonCursor body() {
         return body.restart();
+    }
+
+    /** Returns a copy of this {@code OP_MSG} request, whose body is the document that {@code writer} writes. */
+    public Message withBody(Consumer<BsonOutput> writer) {
+        try (BasicOutputBuffer out = new BasicOutputBuffer()) {
+            out.writeBytes(bytes, 0, body.start());
+            writer.accept(out);
+            out.writeBytes(bytes, body.end(), length() - body.end());
+            byte[] copy = out.toByteArray();
+            ByteBuffer.wrap(copy).order(ByteOrder.LITTLE_ENDIAN).putInt(copy.length);
+            return readRequest(copy);
+        }
     }
 
     /** Tests the documents of an array, whether the body or a document sequence holds them. */

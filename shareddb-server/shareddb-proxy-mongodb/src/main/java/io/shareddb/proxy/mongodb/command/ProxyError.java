@@ -10,6 +10,14 @@ import org.bson.Document;
 public record ProxyError(int code, String codeName, String message, List<String> labels) {
     public static final ProxyError WRONG_PASSWORD = loginRefused("Authentication failed.");
 
+    /** Drivers report this code without resuming the stream, as they do if the oplog has lost a stream's position. */
+    static final ProxyError STREAM_REACHED_RESTORE = new ProxyError(
+            286,
+            "ChangeStreamHistoryLost",
+            "a restore has replaced or dropped a collection that this change stream watches; read the data again, and"
+                    + " open a new stream without a resume token",
+            List.of("NonResumableChangeStreamError"));
+
     /** Drivers retry after this code. Unlike after a "not primary" code, they keep the server and its connections. */
     static final int HOST_UNREACHABLE = 6;
 

@@ -12,6 +12,7 @@ import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.mongodb.auth.Identity;
 import io.shareddb.proxy.mongodb.auth.Login;
+import io.shareddb.proxy.mongodb.command.ChangeStreams;
 import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.CommandRules;
 import io.shareddb.proxy.mongodb.command.Hello;
@@ -182,7 +183,7 @@ public final class Session implements ManagedSession {
             login.logOut(command.database());
             answerLocally(command, command.envelope().reply(new Document("ok", 1.0).toBsonDocument()));
         } else {
-            exchange = new Exchange(command, request);
+            exchange = new Exchange(command, isPeer() ? request : ChangeStreams.guard(command, request));
         }
         if (wasLoggedIn && !login.isLoggedIn()) {
             forwarder.close(); // A backend keeps its login, so the next request opens an anonymous one.
@@ -224,7 +225,7 @@ public final class Session implements ManagedSession {
             return;
         }
         if (reply != null) {
-            client.write(reply);
+            client.write(finished.succeeded() ? reply : ChangeStreams.explainFailure(command, reply));
         }
         if (command.writes() && forwarder.isLocal()) {
             recorder.recordLocalWrite(finished, idleSinceNanos);
