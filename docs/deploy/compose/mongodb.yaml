@@ -19,9 +19,9 @@ x-settings: &settings
   CLUSTER_SECRET_FILE: /run/secrets/cluster-secret
   PEERS: node1,node2,node3
   ENGINE_MEMORY: 512MiB # Each node would otherwise size its cache for the whole machine.
-  # Without a name, clients on the host use mongodb://127.0.0.1:27018,127.0.0.1:27019,127.0.0.1:27020/
-  # With a name, clients in this network use mongodb://node1:27018,node2:27018,node3:27018/?replicaSet=NAME
-  REPLICA_SET_NAME: ${REPLICA_SET_NAME:-}
+  # Clients in this network use mongodb://node1:27018,node2:27018,node3:27018/?replicaSet=shareddb
+  # Clients on the host use mongodb://127.0.0.1:27018/?replicaSet=shareddb&directConnection=true
+  REPLICA_SET_NAME: ${REPLICA_SET_NAME-shareddb}
 
 services:
   node1:

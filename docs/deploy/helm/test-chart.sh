@@ -41,7 +41,8 @@ case $engine in
       /usr/bin/python3 -c "import os, pymongo
 def connect(**options):
     return pymongo.MongoClient('$1', 27018, username='root', password=os.environ['MYSQL_PWD'],
-                               serverSelectionTimeoutMS=3000, socketTimeoutMS=30000, **options).shop
+                               directConnection=True, serverSelectionTimeoutMS=3000, socketTimeoutMS=30000,
+                               **options).shop
 db = connect(readPreference='nearest')
 $2"
     }

@@ -67,6 +67,9 @@ settings:
   # needs a leader and a round trip to the quorum. With "node", reads are faster, but a pool can miss its own writes.
   # MongoDB ignores this setting.
   READ_CONSISTENCY: strong
+  # The value of replicaSet in the URIs of MongoDB applications. Their drivers then connect to the pods' own names.
+  # With an empty name, drivers use only the addresses in their URI. The other families ignore this setting.
+  REPLICA_SET_NAME: shareddb
 
 # Further environment variables in the format of a container, for settings that come from a Secret.
 extraEnv: []

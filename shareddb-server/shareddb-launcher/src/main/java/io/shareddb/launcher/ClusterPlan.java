@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
  */
 record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> common) {
     static final String HOST = "127.0.0.1";
+    static final String MONGODB = "mongodb";
 
     /** The settings that differ between nodes, or that {@code up} sets itself. */
     private static final Set<Setting> RESERVED_SETTINGS = EnumSet.of(
@@ -82,6 +84,16 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
                         adminPort + i,
                         clusterPort + i))
                 .toList();
+    }
+
+    /** Returns the URI of a MongoDB cluster that has a set name, with a placeholder for the password. */
+    Optional<String> replicaSetUri(String user, String setName) {
+        if (!MONGODB.equals(common.get(Setting.ENGINE_FAMILY)) || setName.isEmpty()) {
+            return Optional.empty();
+        }
+        String hosts =
+                nodes.stream().map(node -> HOST + ":" + node.clientPort()).collect(Collectors.joining(","));
+        return Optional.of("mongodb://%s:PASSWORD@%s/?replicaSet=%s&authSource=admin".formatted(user, hosts, setName));
     }
 
     /** Returns the settings of {@code node} that differ from the defaults. */

@@ -250,7 +250,7 @@ final class UpCommand implements Callable<Integer> {
         database.ifPresent(name -> settings.put(Setting.INIT_DB_NAME, name));
         EngineProvider family = Preflight.selectFamily(clusterDirectory, requestedFamily);
         settings.put(Setting.ENGINE_FAMILY, family.name());
-        if (family.name().equals("mongodb")) { // Clients on this machine can reach every node.
+        if (family.name().equals(ClusterPlan.MONGODB)) { // Clients on this machine can reach every node.
             settings.putIfAbsent(Setting.REPLICA_SET_NAME, "shareddb");
         }
         int firstClientPort =
@@ -328,6 +328,9 @@ final class UpCommand implements Callable<Integer> {
                     "Ready after %.1f s. Press Ctrl-C to stop the cluster. Connect to any node:",
                     (System.nanoTime() - startNanos) / 1e9));
             terminal.print("  " + clientCommand(firstNode, plan.directory().resolve("password")));
+            plan.replicaSetUri(firstNode.access().user(), firstNode.access().replicaSetName())
+                    .ifPresent(uri -> terminal.print(
+                            "Applications use this URI, with the password from the same file:%n  %s".formatted(uri)));
             terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
                     + " shareddb account reset-password --dir '" + plan.directory() + "'");
             cacheWriter.start();

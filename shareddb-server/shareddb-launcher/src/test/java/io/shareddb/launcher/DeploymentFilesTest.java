@@ -20,6 +20,12 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void chartAndComposeFileAcceptAUriThatNamesTheReplicaSet() throws IOException {
+        assertThat(read("helm/shareddb/values.yaml")).contains("\n  REPLICA_SET_NAME: shareddb\n");
+        assertThat(read("compose/mongodb.yaml")).contains("REPLICA_SET_NAME: ${REPLICA_SET_NAME-shareddb}");
+    }
+
+    @Test
     void systemdSelectsStrongReads() throws IOException {
         assertThat(read("systemd/shareddb.env")).contains("\nREAD_CONSISTENCY=strong\n");
     }

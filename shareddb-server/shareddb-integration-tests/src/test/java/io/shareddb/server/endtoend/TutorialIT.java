@@ -59,6 +59,10 @@ class TutorialIT {
     @Tag(Tags.MONGODB)
     void mongoCommandsWorkAsWritten() throws Exception {
         runPages("docs/tutorial/mongodb.md");
+        assertThat(directory.resolve("up.out"))
+                .content()
+                .contains("@127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d/?replicaSet=shareddb"
+                        .formatted(firstPort + 3, firstPort + 4, firstPort + 5));
     }
 
     /** Runs all pages on the cluster that the first page starts. */
