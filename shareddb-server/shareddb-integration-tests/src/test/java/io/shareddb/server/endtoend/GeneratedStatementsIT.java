@@ -85,6 +85,12 @@ class GeneratedStatementsIT {
 
     @Test
     @Tag(Tags.BOTH_PRODUCTS)
+    void followersApplyChangesBesideAMergeTable() throws Exception {
+        runCases("merge-tables.txt");
+    }
+
+    @Test
+    @Tag(Tags.BOTH_PRODUCTS)
     void allEnginesUseTheStorageEngineOfTheSession() throws Exception {
         List<String> statements = List.of(
                 "SET @saved = @@default_storage_engine, default_storage_engine = MyISAM",

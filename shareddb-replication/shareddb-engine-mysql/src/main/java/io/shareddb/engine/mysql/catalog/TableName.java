@@ -40,6 +40,11 @@ public record TableName(String database, String name, String type, String engine
         return type.equals("SYSTEM VERSIONED");
     }
 
+    /** Returns whether this is a {@code MERGE} table, which combines MyISAM tables. */
+    public boolean isMerge() {
+        return engine.equalsIgnoreCase("MRG_MyISAM");
+    }
+
     /** Returns false for a table that only exposes the rows of other tables. */
     public boolean storesRows() {
         return !engine.matches("(?i)MRG_MyISAM|FEDERATED|SPIDER");

@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.ForeignKey;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineBug;
@@ -42,6 +43,7 @@ final class AppliedKeys {
     private final Flushable keepAlive;
     private final Map<Lookup, List<ForeignKey>> cache = new HashMap<>();
     private final Map<Name, List<Catalog.Index>> indexes = new HashMap<>();
+    private final Map<Name, List<TableName>> tables = new HashMap<>();
     private final Map<Change, List<Column>> sqlColumns = new HashMap<>();
     private @Nullable EnginePosition awaited;
 
@@ -55,6 +57,7 @@ final class AppliedKeys {
         awaited = position;
         cache.clear();
         indexes.clear();
+        tables.clear();
         sqlColumns.clear();
     }
 
@@ -70,6 +73,12 @@ final class AppliedKeys {
 
     List<Catalog.Index> indexes(Name table) throws IOException {
         return cached(indexes, table, catalog -> catalog.indexes(table.database(), table.name()));
+    }
+
+    boolean isMergeTable(Name table) throws IOException {
+        List<TableName> found = cached(tables, table, catalog -> catalog.table(table.database(), table.name()).stream()
+                .toList());
+        return found.stream().anyMatch(TableName::isMerge);
     }
 
     /** Returns the columns of the mapped table if {@link RowStatements} must make the change, and otherwise none. */

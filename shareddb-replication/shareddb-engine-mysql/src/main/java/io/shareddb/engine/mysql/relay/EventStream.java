@@ -36,6 +36,7 @@ final class EventStream {
     private final PacketStream out;
     private final RelayDialect dialect;
     private final AppliedKeys keys;
+    private final MergeTableSplit mergeTables;
     private final RowStatements rowStatements;
     private final ApplierOverlap overlap;
     private final CRC32 checksum = new CRC32();
@@ -50,7 +51,8 @@ final class EventStream {
             writeHeartbeat();
             out.flush();
         });
-        this.rowStatements = new RowStatements(keys, this::copyEvent);
+        this.mergeTables = new MergeTableSplit(keys, this::copyEvent);
+        this.rowStatements = new RowStatements(keys, mergeTables);
         this.overlap = new ApplierOverlap(keys, dialect.maxOverlap());
         this.dialect = dialect;
     }
@@ -121,6 +123,7 @@ final class EventStream {
                 QueryEvent.markAsEngineText(cursor.readFully());
                 overlap.drain(); // MySQL 8.4 logs no dependency on this statement, so a worker could miss the table.
                 repair = new StatementRepair(transaction, null); // A query for keys would wait for the new table.
+                mergeTables.setEnabled(false);
             } else if (mariaDb && cursor.type() == EventType.QUERY && cursor.length() > EMPTY_QUERY_BYTES) {
                 removeHiddenSql(cursor);
             }
@@ -130,6 +133,7 @@ final class EventStream {
             }
             copyRepaired(cursor, repair, order);
         }
+        mergeTables.setEnabled(true);
     }
 
     /** MariaDB's applier keeps the time zone of an earlier statement, and would compute generated columns in it. */
@@ -182,7 +186,7 @@ final class EventStream {
         repair.writeBefore(cursor, rowStatements);
         List<ByteBuf> parts = order.split(cursor);
         for (int i = 0; i < parts.size() - 1; i++) {
-            copyEvent(EventCursor.at(parts.get(i)));
+            mergeTables.write(EventCursor.at(parts.get(i)));
         }
         EventCursor last = parts.isEmpty() ? cursor : EventCursor.at(parts.get(parts.size() - 1));
         if (repair.splitsAfter(cursor) || (!parts.isEmpty() && cursor.endsStatement())) {
