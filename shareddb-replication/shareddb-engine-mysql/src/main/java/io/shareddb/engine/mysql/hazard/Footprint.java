@@ -10,19 +10,24 @@ import java.util.Set;
  * values have equal footprints.
  *
  * @param sources the tables and views that the statement reads
- * @param fillsNewTable whether the statement is a {@code CREATE TABLE … SELECT}
- * @param setsKeyChecks whether the statement assigns {@code foreign_key_checks}
- * @param setsZone whether the statement assigns {@code time_zone}
  */
-public record Footprint(
-        Set<Change> changes,
-        Set<Call> calls,
-        Set<Name> sources,
-        boolean fillsNewTable,
-        boolean setsKeyChecks,
-        boolean setsZone) {
+public record Footprint(Set<Change> changes, Set<Call> calls, Set<Name> sources, Set<Trait> traits) {
     /** An upper estimate of the memory for each of the names that {@link #size} counts. */
     public static final int BYTES_PER_NAME = 256;
+
+    /** A property of a statement that is independent of its objects. */
+    public enum Trait {
+        /** The statement is a {@code CREATE TABLE … SELECT}. */
+        FILLS_NEW_TABLE,
+        /** The statement assigns {@code foreign_key_checks}. */
+        SETS_KEY_CHECKS,
+        /** The statement assigns {@code time_zone}. */
+        SETS_ZONE,
+        /** The statement assigns {@code default_storage_engine} a value other than InnoDB or the default. */
+        SETS_ENGINE,
+        /** The statement has a {@code CREATE TABLE} that names no engine, and to which the proxy cannot add one. */
+        TAKES_DEFAULT_ENGINE
+    }
 
     /** The unquoted name of a table, a view or a routine. */
     public record Name(String database, String name) {
@@ -51,6 +56,10 @@ public record Footprint(
 
     /** A call of a function, or else of a procedure. */
     public record Call(Name routine, boolean function) {}
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
 
     /** Returns the number of names. */
     public int size() {

@@ -3,16 +3,20 @@ package io.shareddb.engine.mysql.hazard;
 import io.shareddb.engine.mysql.hazard.Footprint.Call;
 import io.shareddb.engine.mysql.hazard.Footprint.Change;
 import io.shareddb.engine.mysql.hazard.Footprint.Name;
+import io.shareddb.engine.mysql.hazard.Footprint.Trait;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the {@link Footprint} of each statement in a text, in linear time. It accepts any text. Not thread-safe. */
 public final class FootprintParser {
@@ -28,6 +32,14 @@ public final class FootprintParser {
     private static final Set<String> AFTER_TABLES = words("SET WHERE FROM ORDER GROUP LIMIT RETURNING UNION SELECT");
     private static final Set<String> AFTER_TARGETS = words("FROM USING WHERE ORDER LIMIT RETURNING");
     private static final Set<String> NOT_FUNCTIONS = words("VALUES IN AND OR NOT WHERE EXISTS IF AS ON BY JOIN USING");
+
+    // These patterns search the text of a statement, including the strings from which it may build dynamic SQL.
+    private static final Pattern NEW_TABLE =
+            Pattern.compile("(?i)(?<!SHOW )\\bCREATE\\s++(?:OR\\s++REPLACE\\s++)?(?:TABLE|SEQUENCE)\\b");
+    private static final Pattern ENGINE_CHOICE = Pattern.compile("(?i)\\bENGINE\\s*+=|[)]\\s*+ENGINE\\b|\\bLIKE\\b");
+
+    private static final Set<String> ENGINE_VARIABLES = words("default_storage_engine storage_engine");
+    private static final Pattern USUAL_ENGINE = Pattern.compile("(?i):?=\\s*+['\"`]?(?:InnoDB|DEFAULT)\\b");
 
     /** The source of a text. */
     private enum Origin {
@@ -50,6 +62,7 @@ public final class FootprintParser {
     private int foundNames;
     private int lastEnd = -1; // The offset of the last END, or -1 before the search.
     private boolean prepares;
+    private boolean inBlock; // Whether a BEGIN NOT ATOMIC has been read.
 
     // The current element: a qualified name, a symbol, or neither for a literal.
     private final List<String> path = new ArrayList<>();
@@ -61,8 +74,8 @@ public final class FootprintParser {
     private final Set<Change> changes = new HashSet<>();
     private final Set<Call> calls = new HashSet<>();
     private final Set<Name> sources = new HashSet<>();
+    private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private int assignedColumns;
-    private boolean fillsNewTable;
 
     private FootprintParser(
             CharSequence sql, boolean backslashEscapes, String database, UnaryOperator<String> decode, Origin origin) {
@@ -93,9 +106,10 @@ public final class FootprintParser {
 
     private Set<Footprint> readAll() {
         for (tokens.advance(); tokens.kind() != SqlTokens.Kind.END; ) {
+            int begin = tokens.begin();
             keyword = "";
             next();
-            readStatement();
+            readStatement(begin);
         }
         if (prepares && origin != Origin.STRING) {
             readStrings();
@@ -115,17 +129,18 @@ public final class FootprintParser {
     }
 
     /** Reads up to a semicolon. In a program, any conditions and declarations before a statement count as its part. */
-    private void readStatement() {
+    private void readStatement(int begin) {
         if (accept("USE") && isName()) {
             database = name().name();
         }
         boolean assigns = false;
-        boolean setsKeyChecks = false;
-        boolean setsZone = false;
+        boolean passesStrings = is("CALL");
         while (!is(";")) {
             assigns |= is("SET");
-            setsKeyChecks |= assigns && isAssigned() && lastPart().equals("foreign_key_checks");
-            setsZone |= assigns && isAssigned() && String.join(".", path).matches("(?i)(session.|local.)?time_zone");
+            if (assigns && isAssigned()) {
+                inspectAssignment();
+            }
+            inBlock |= is("ATOMIC") && previousKeyword.equals("NOT");
             prepares |= is("PREPARE") || (is("IMMEDIATE") && previousKeyword.equals("EXECUTE"));
             switch (BEFORE_EVENT_NAME.contains(previousKeyword) ? "" : keyword) {
                 case "INSERT", "REPLACE", "LOAD" -> readInsert();
@@ -138,16 +153,49 @@ public final class FootprintParser {
                 default -> next();
             }
         }
-        Footprint footprint = new Footprint(
-                Set.copyOf(changes), Set.copyOf(calls), Set.copyOf(sources), fillsNewTable, setsKeyChecks, setsZone);
-        if (footprint.size() > 0 || setsZone || (setsKeyChecks && origin == Origin.PROGRAM)) {
+        if ((origin == Origin.PROGRAM || inBlock || passesStrings) && takesDefaultEngine(begin)) {
+            traits.add(Trait.TAKES_DEFAULT_ENGINE);
+        }
+        Footprint footprint =
+                new Footprint(Set.copyOf(changes), Set.copyOf(calls), Set.copyOf(sources), Set.copyOf(traits));
+        if (footprint.size() > 0 || traits.stream().anyMatch(this::mattersWithoutObjects)) {
             add(footprint);
         }
         changes.clear();
         calls.clear();
         sources.clear();
+        traits.clear();
         assignedColumns = 0;
-        fillsNewTable = false;
+    }
+
+    private void inspectAssignment() {
+        if (lastPart().equals("foreign_key_checks")) {
+            traits.add(Trait.SETS_KEY_CHECKS);
+        } else if (String.join(".", path).matches("(?i)(session.|local.)?time_zone")) {
+            traits.add(Trait.SETS_ZONE);
+        } else if (ENGINE_VARIABLES.contains(lastPart())
+                && !USUAL_ENGINE
+                        .matcher(sql)
+                        .region(tokens.begin(), sql.length())
+                        .lookingAt()) {
+            traits.add(Trait.SETS_ENGINE);
+        }
+    }
+
+    /** Returns whether the statement that has just ended may create a table without naming its storage engine. */
+    private boolean takesDefaultEngine(int begin) {
+        int end = tokens.kind() == SqlTokens.Kind.END ? sql.length() : tokens.begin();
+        Matcher table = NEW_TABLE.matcher(sql).region(begin, end);
+        return table.find()
+                && !ENGINE_CHOICE.matcher(sql).region(table.end(), end).find();
+    }
+
+    private boolean mattersWithoutObjects(Trait trait) {
+        return switch (trait) {
+            case FILLS_NEW_TABLE -> false;
+            case SETS_KEY_CHECKS -> origin == Origin.PROGRAM;
+            case SETS_ZONE, SETS_ENGINE, TAKES_DEFAULT_ENGINE -> true;
+        };
     }
 
     private void add(Footprint footprint) {
@@ -254,7 +302,9 @@ public final class FootprintParser {
             while (!is(";") && !is("SELECT") && !(is("VALUES") && tokens.isSymbol('('))) {
                 skip();
             }
-            fillsNewTable = !is(";");
+            if (!is(";")) {
+                traits.add(Trait.FILLS_NEW_TABLE);
+            }
         } else if (is("EVENT")) { // The scheduler will run the body without the proxy.
             do {
                 skip();

@@ -7,6 +7,8 @@ import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineBug;
 import io.shareddb.engine.mysql.hazard.Footprint.Change;
 import io.shareddb.engine.mysql.hazard.Footprint.Name;
+import io.shareddb.engine.mysql.hazard.Footprint.Trait;
+import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import java.util.Collections;
 import java.util.HashSet;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether statements, or the programs that they may run, have a {@link Hazard}. The decision depends only on
@@ -36,19 +39,40 @@ public final class HazardCheck {
         SWITCHED_KEY_CHECKS("a trigger or a function sets foreign_key_checks and changes %s, but the binlog does not"
                 + " record that variable for each row; set it outside the statement"),
         /** From 11.2, MariaDB's applier computes stored columns again. A session in the global zone is safe. */
-        LOCAL_TIME("followers compute a stored column of %s in the global time zone, and this session has another one;"
-                + " send SET time_zone = DEFAULT first"),
+        LOCAL_TIME(
+                "followers compute a stored column of %s in the global time zone, and this session has another one;"
+                        + " send SET time_zone = DEFAULT first",
+                DdlSetting.HAS_GLOBAL_ZONE),
         /** Like {@link #LOCAL_TIME}, but the zone is unknown before the statement runs. */
         SWITCHED_ZONE("it sets time_zone, but followers compute a stored column of %s in the global time zone;"
                 + " remove that assignment"),
+        /** The binlog does not record the default storage engine. A session with the global one is safe. */
+        SESSION_ENGINE(
+                "it may run CREATE TABLE without ENGINE, for which followers would not use this session's"
+                        + " default_storage_engine; add ENGINE, or send SET default_storage_engine = DEFAULT first",
+                "@@default_storage_engine=@@GLOBAL.default_storage_engine"),
+        /** Like {@link #SESSION_ENGINE}, but the default is unknown before the statement runs. */
+        SWITCHED_ENGINE("it sets default_storage_engine, which followers do not see, and may run CREATE TABLE without"
+                + " ENGINE; name the engine"),
         /** The engine logs the row as it read it, although an unlogged cascade has changed it since. */
         ROW_CHANGED_TWICE("it can change a row of %s both directly and through a foreign key's cascade, which the"
                 + " binlog omits; change the parent in a separate statement or in an AFTER trigger");
 
         private final String description;
+        private final @Nullable String exemption;
 
         Hazard(String description) {
+            this(description, null);
+        }
+
+        Hazard(String description, @Nullable String exemption) {
             this.description = description;
+            this.exemption = exemption;
+        }
+
+        /** Returns an SQL condition that is true in the sessions without this hazard, or empty if all have it. */
+        public Optional<String> exemption() {
+            return Optional.ofNullable(exemption);
         }
 
         /** Returns the cause and the remedy for the given table. */
@@ -57,21 +81,26 @@ public final class HazardCheck {
         }
     }
 
-    /** A hazard and the table whose rows it affects. */
-    public record Finding(Hazard hazard, Name table) {}
+    /** A hazard and the table whose rows it affects, if that table exists already. */
+    public record Finding(Hazard hazard, Optional<Name> table) {
+        Finding(Hazard hazard, Name table) {
+            this(hazard, Optional.of(table));
+        }
+    }
 
     /**
      * The result of a check.
      *
-     * @param finding one of the hazards
+     * @param findings at most one hazard of each group
      * @param complete false if concurrent DDL has hidden a definition
      */
-    public record Result(Optional<Finding> finding, boolean complete) {
-        public static final Result SAFE = new Result(Optional.empty(), true);
+    public record Result(List<Finding> findings, boolean complete) {
+        public static final Result SAFE = new Result(List.of(), true);
 
-        /** Returns whether the finding applies only to a session outside the global time zone. */
-        public boolean needsGlobalZone() {
-            return finding.isPresent() && finding.get().hazard() == Hazard.LOCAL_TIME;
+        /** Returns whether a session can be exempt from all findings. */
+        public boolean maySucceed() {
+            return findings.stream()
+                    .allMatch(finding -> finding.hazard().exemption().isPresent());
         }
     }
 
@@ -94,10 +123,14 @@ public final class HazardCheck {
         try (AdminSession session = AdminSession.open(engine, Definitions.TIMEOUT);
                 Definitions definitions = new Definitions(session)) {
             HazardCheck check = new HazardCheck(definitions, bugs);
-            Optional<Finding> finding = definitions.withPrograms(statements.stream()).stream()
+            Set<Footprint> all = definitions.withPrograms(statements.stream());
+            Optional<Finding> finding = all.stream()
                     .flatMap(statement -> check.inChanges(statement).or(() -> check.inPrograms(statement)).stream())
                     .findFirst();
-            return new Result(finding.or(() -> check.inStoredColumns(statements)), definitions.isComplete());
+            List<Finding> findings = Stream.of(finding.or(() -> check.inStoredColumns(all)), inNewTables(all))
+                    .flatMap(Optional::stream)
+                    .toList();
+            return new Result(findings, definitions.isComplete());
         }
     }
 
@@ -119,9 +152,19 @@ public final class HazardCheck {
         return Optional.empty();
     }
 
-    private Optional<Finding> inStoredColumns(Set<Footprint> statements) {
-        Set<Footprint> all = definitions.withPrograms(statements.stream());
-        Hazard hazard = all.stream().anyMatch(Footprint::setsZone) ? Hazard.SWITCHED_ZONE : Hazard.LOCAL_TIME;
+    private static Optional<Finding> inNewTables(Set<Footprint> all) {
+        Hazard hazard = anyHas(all, Trait.SETS_ENGINE) ? Hazard.SWITCHED_ENGINE : Hazard.SESSION_ENGINE;
+        return anyHas(all, Trait.TAKES_DEFAULT_ENGINE)
+                ? Optional.of(new Finding(hazard, Optional.empty()))
+                : Optional.empty();
+    }
+
+    private static boolean anyHas(Set<Footprint> statements, Trait trait) {
+        return statements.stream().anyMatch(statement -> statement.has(trait));
+    }
+
+    private Optional<Finding> inStoredColumns(Set<Footprint> all) {
+        Hazard hazard = anyHas(all, Trait.SETS_ZONE) ? Hazard.SWITCHED_ZONE : Hazard.LOCAL_TIME;
         return all.stream()
                 .flatMap(definitions::changesOf)
                 .filter(change -> change.kind() != Kind.DELETE && definitions.storesLocalTime(change.table()))
@@ -132,10 +175,10 @@ public final class HazardCheck {
     private Optional<Finding> inPrograms(Footprint statement) {
         Set<Footprint> nested = definitions.withPrograms(definitions.nestedIn(statement));
         Stream<Name> changed = nested.stream().flatMap(definitions::changesOf).map(Change::table);
-        if (definitions.isMariaDb() && statement.fillsNewTable()) {
+        if (definitions.isMariaDb() && statement.has(Trait.FILLS_NEW_TABLE)) {
             return changed.findFirst().map(table -> new Finding(Hazard.FUNCTION_FILLS_NEW_TABLE, table));
         }
-        return nested.stream().anyMatch(Footprint::setsKeyChecks)
+        return anyHas(nested, Trait.SETS_KEY_CHECKS)
                 ? changed.filter(table -> !definitions.keysOf(table).isEmpty()
                                 || !definitions.keysBelow(table).isEmpty())
                         .findFirst()

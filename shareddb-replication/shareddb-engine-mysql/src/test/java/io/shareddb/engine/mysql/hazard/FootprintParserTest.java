@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.mysql.hazard.Footprint.Name;
+import io.shareddb.engine.mysql.hazard.Footprint.Trait;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,7 +75,23 @@ class FootprintParserTest {
                 true,
                 "d");
         assertThat(body).map(statement -> describe(Set.of(statement))).containsExactly("DELETE u", "DELETE v", "");
-        assertThat(body).map(Footprint::setsKeyChecks).containsExactly(false, false, true);
+        assertThat(body).map(statement -> statement.has(Trait.SETS_KEY_CHECKS)).containsExactly(false, false, true);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            CREATE TABLE t (engine INT); CREATE TABLE u (a INT) ENGINE=Aria    | TAKES_DEFAULT_ENGINE
+            SET @s = CONCAT('CREATE TABLE ', n, ' (a INT)')                    | TAKES_DEFAULT_ENGINE
+            SET @s = CONCAT('CREATE TABLE ', n, ' (a INT) ENGINE = ', e)       |
+            CREATE TABLE t LIKE u; CREATE TEMPORARY TABLE v (a INT)            |
+            SHOW CREATE TABLE t                                                |
+            SET @@session.default_storage_engine := e                          | SETS_ENGINE
+            SET default_storage_engine = 'InnoDB'                              |
+            """)
+    void findsTheUseOfTheDefaultEngineInAProgram(String body, @Nullable Trait expected) {
+        assertThat(FootprintParser.parseProgram(body, true, "d"))
+                .flatMap(Footprint::traits)
+                .isEqualTo(expected == null ? List.of() : List.of(expected));
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.shareddb.engine.mysql.hazard.FootprintParser;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Finding;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Result;
 import io.shareddb.engine.mysql.sql.ClientCharset;
-import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.log.io.FailureText;
@@ -26,6 +25,8 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -159,10 +160,8 @@ record HazardStep(
             Set<Footprint> statements, long startNanos, @Nullable Result result, @Nullable Throwable failure) {
         if (!backend.channel().isActive() || !session.channel().isActive()) {
             step.stepCompleted();
-        } else if (result != null && result.needsGlobalZone()) {
-            requireGlobalZone(refusal(result.finding().orElseThrow(), statements));
-        } else if (result != null && result.finding().isPresent()) {
-            step.stepFailed(ProxyErrors.refused(refusal(result.finding().get(), statements)));
+        } else if (result != null && !result.findings().isEmpty()) {
+            requireExemptions(result.findings().iterator(), statements);
         } else if (!Result.SAFE.equals(result) && System.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
             session.channel()
                     .eventLoop()
@@ -176,29 +175,43 @@ record HazardStep(
         }
     }
 
-    private void requireGlobalZone(Refusal refusal) {
+    /** Refuses the command unless the session is exempt from all remaining findings. */
+    private void requireExemptions(Iterator<Finding> findings, Set<Footprint> statements) {
+        if (!findings.hasNext()) {
+            request.markHazardsChecked();
+            step.stepCompleted();
+            return;
+        }
+        Finding finding = findings.next();
+        Refusal refusal = refusal(finding, statements);
+        Optional<String> exemption = finding.hazard().exemption();
+        if (exemption.isEmpty()) {
+            step.stepFailed(ProxyErrors.refused(refusal));
+            return;
+        }
         backend.diagnostics().clear();
-        InternalQuery.run(backend, "SELECT " + DdlSetting.HAS_GLOBAL_ZONE + " LIMIT 1")
-                .thenAccept(result -> {
-                    if (result.isLost()) {
-                        step.stepCompleted();
-                    } else if (result.value().orElse("").contains("1")) {
-                        request.markHazardsChecked();
-                        step.stepCompleted();
-                    } else {
-                        step.stepFailed(result.error().orElseGet(() -> ProxyErrors.refused(refusal)));
-                    }
-                });
+        InternalQuery.run(backend, "SELECT " + exemption.get() + " LIMIT 1").thenAccept(result -> {
+            if (result.isLost()) {
+                step.stepCompleted();
+            } else if (result.value().orElse("").contains("1")) {
+                requireExemptions(findings, statements);
+            } else {
+                step.stepFailed(result.error().orElseGet(() -> ProxyErrors.refused(refusal)));
+            }
+        });
     }
 
     /** The engine has not checked the account's privileges yet, so the error reveals no name in another database. */
     private Refusal refusal(Finding finding, Set<Footprint> statements) {
-        boolean known = finding.table().database().equals(database())
-                || statements.stream()
-                        .flatMap(statement -> statement.changes().stream())
-                        .anyMatch(change -> change.table().equals(finding.table()));
+        String name = finding.table()
+                .filter(table -> table.database().equals(database())
+                        || statements.stream()
+                                .flatMap(statement -> statement.changes().stream())
+                                .anyMatch(change -> change.table().equals(table)))
+                .map(Footprint.Name::quoted)
+                .orElse("a table outside the default database");
         return new Refusal(
                 "this statement while UNSAFE_ROW_CHANGES is false",
-                finding.hazard().describe(known ? finding.table().quoted() : "a table outside the default database"));
+                finding.hazard().describe(name));
     }
 }

@@ -134,7 +134,7 @@ public final class HazardCache {
         boolean provisional = isSettling();
         Set<EngineBug> checkedBugs = currentBugs();
         Result result = check.apply(checkedBugs, statements);
-        if (result.equals(Result.SAFE) || (result.complete() && result.needsGlobalZone())) {
+        if (result.complete() && result.maySucceed()) {
             entries.put(statements, new Entry(checkedVersion, checkedBugs, provisional, result));
         }
         return result;
