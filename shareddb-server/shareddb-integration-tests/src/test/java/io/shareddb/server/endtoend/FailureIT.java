@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.log.io.Folders;
@@ -256,6 +257,46 @@ class FailureIT {
             writers.stop();
             cluster.assertEnginesEqual();
         }
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void restartThatEmptiesAMemoryTableNeedsNoReseed() throws Exception {
+        cluster.leader()
+                .execute(
+                        "CREATE DATABASE heap",
+                        "CREATE PROCEDURE heap.make() BEGIN PREPARE s FROM @s; EXECUTE s; END",
+                        "SET @s = CONCAT('CREATE TABLE heap.t (id INT PRIMARY KEY) ENGINE=', 'MEMORY')",
+                        "CALL heap.make()",
+                        "INSERT INTO heap.t VALUES (1)");
+        cluster.awaitApplied();
+        TestNode restarted = cluster.follower();
+        long pid = restarted.enginePid();
+        restarted.killEngine();
+        Poll.until(
+                "a new engine runs", RECOVERY_TIMEOUT, () -> !List.of(0L, pid).contains(restarted.enginePid()));
+        cluster.awaitHealthy();
+        try (Connection engine = restarted.connectEngine();
+                Statement direct = engine.createStatement();
+                Connection client = restarted.connect("heap");
+                Statement statement = client.createStatement()) {
+            direct.setQueryTimeout(10);
+            String position = "SELECT /*M! @@gtid_binlog_pos */ /*!80000 @@gtid_executed */";
+            List<String> before = Engines.column(direct, position);
+            assertThat(Engines.column(direct, "SELECT id FROM heap.t")).isEmpty();
+            assertThat(Engines.column(direct, position)).isEqualTo(before);
+            assertThat(Engines.column(statement, "SELECT id FROM t")).containsExactly("1");
+        }
+        assertThat(cluster.switchover()).isSameAs(restarted);
+        restarted.execute("INSERT INTO heap.t VALUES (2)");
+        cluster.awaitApplied();
+        for (TestNode node : cluster.nodes()) {
+            try (Connection engine = node.connectEngine();
+                    Statement direct = engine.createStatement()) {
+                assertThat(Engines.column(direct, "SELECT id FROM heap.t")).containsExactly("2");
+            }
+        }
+        restarted.execute("DROP DATABASE heap");
     }
 
     @Test

@@ -41,6 +41,7 @@ public abstract class SqlEngine implements MySqlAdministration {
     private final SessionDialect sessions;
 
     private final GlobalVariables variables;
+    private final EmptiedTables emptiedTables;
     private final EventStates events = new EventStates();
     private volatile long lastVariableScanNanos = System.nanoTime();
 
@@ -80,6 +81,7 @@ public abstract class SqlEngine implements MySqlAdministration {
         this.terms = terms;
         this.sessions = sessions;
         this.variables = new GlobalVariables(refused, terms.supportsPersist());
+        this.emptiedTables = new EmptiedTables(access);
     }
 
     /** Opens a session whose read timeout is {@link Engine#READ_TIMEOUT}. */
@@ -257,6 +259,7 @@ public abstract class SqlEngine implements MySqlAdministration {
         try (AdminSession session = openLeaderSession()) {
             session.execute("SET GLOBAL innodb_strict_mode=ON");
             allowWrites(session);
+            emptiedTables.announce();
             EventStates.restore(access, session);
             session.execute("SET GLOBAL event_scheduler=ON");
         }
@@ -264,6 +267,11 @@ public abstract class SqlEngine implements MySqlAdministration {
 
     /** Takes the engine out of read-only mode. */
     protected abstract void allowWrites(AdminSession session);
+
+    /** Returns the {@code MEMORY} tables that the start of the engine has emptied. */
+    protected final EmptiedTables emptiedTables() {
+        return emptiedTables;
+    }
 
     /** Returns the global variables that clients have set on any node. */
     protected final GlobalVariables variables() {

@@ -173,6 +173,15 @@ public final class Catalog<E extends Exception> {
         return query(TABLE_COLUMNS + allTables()).stream().map(Catalog::toTable).toList();
     }
 
+    /** Returns those of {@link #tables()} that use the storage engine {@code MEMORY}, without opening a table. */
+    public List<TableName> memoryTables() throws E {
+        return query(TABLE_COLUMNS + " FROM information_schema.tables WHERE engine='MEMORY' AND table_schema NOT IN "
+                        + hiddenDatabases + " AND table_type<>'TEMPORARY'")
+                .stream()
+                .map(Catalog::toTable)
+                .toList();
+    }
+
     /**
      * Returns the status of each of {@link #tables()}. This is slower, because the engine opens every table. MariaDB
      * reports no storage engine for a table that it cannot open.

@@ -13,6 +13,7 @@ import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.managed.StartWatch;
+import io.shareddb.engine.mysql.admin.EmptiedTables;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -156,6 +157,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             awaitReady();
             if (crashed && config.binaries().product() == EngineBinaries.Product.MARIADB && hasPreparedTransactions()) {
                 distrustReason = Optional.of("a crash has left an XA transaction that may contradict the log");
+            }
+            if (config.binaries().product() == EngineBinaries.Product.MYSQL) {
+                EmptiedTables.recreateOnMySql(access());
             }
             EngineFiles.run("cannot write to " + data.path(), data::markStarted);
             if (needsAccounts) {

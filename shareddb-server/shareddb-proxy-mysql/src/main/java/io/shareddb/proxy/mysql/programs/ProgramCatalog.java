@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The routines, views and tables with triggers that have {@link SessionEffects}. Immutable after it has been read. */
+/** The routines, views and tables that have {@link SessionEffects}. Immutable after it has been read. */
 final class ProgramCatalog {
     static final ProgramCatalog EMPTY = new ProgramCatalog();
 
@@ -36,8 +36,9 @@ final class ProgramCatalog {
 
     private static final String DEFAULTS = "SELECT table_schema, table_name, LEFT(column_default, %d), 1"
             + " FROM information_schema.columns WHERE INSTR(column_default, 'lastval(') AND table_schema";
-    private static final String ANY_SEQUENCE =
-            "SELECT 1 FROM information_schema.tables WHERE table_type = 'SEQUENCE' LIMIT 1";
+    private static final String SEQUENCES_AND_MEMORY_TABLES = "SELECT table_schema, table_name, table_type = 'SEQUENCE'"
+            + " FROM information_schema.tables WHERE (table_type = 'SEQUENCE' OR engine = 'MEMORY')"
+            + " AND table_schema NOT IN " + Catalog.SYSTEM_DATABASES;
 
     private final Map<String, Map<Scope, SessionEffects>> byName = new HashMap<>();
     private final Set<String> systemVariables = new HashSet<>();
@@ -61,7 +62,18 @@ final class ProgramCatalog {
             for (ResultSet names = statement.executeQuery("SHOW VARIABLES"); names.next(); ) {
                 catalog.systemVariables.add(NameKey.of(names.getString(1)));
             }
-            if (statement.executeQuery(ANY_SEQUENCE).next()) { // Listing all columns is slow.
+            boolean hasSequence = false;
+            for (ResultSet tables = statement.executeQuery(SEQUENCES_AND_MEMORY_TABLES); tables.next(); ) {
+                if (tables.getBoolean(3)) {
+                    hasSequence = true;
+                } else { // A restart may have emptied this engine's copy of the table.
+                    catalog.add(
+                            NameKey.of(tables.getString(2)),
+                            new Scope(NameKey.of(tables.getString(1)), false),
+                            SessionEffects.only(SessionEffects.Trait.NEEDS_LEADER));
+                }
+            }
+            if (hasSequence) { // Listing all columns is slow.
                 catalog.read(connection, DEFAULTS);
             }
         }
@@ -130,7 +142,7 @@ final class ProgramCatalog {
         return byName.isEmpty();
     }
 
-    /** Returns whether any view, or any function with the name of a built-in one, needs the leader. */
+    /** Returns whether any table or view, or any function with the name of a built-in one, needs the leader. */
     boolean affectsReads() {
         return affectsReads;
     }

@@ -120,7 +120,7 @@ public final class StoredPrograms {
     }
 
     /**
-     * Returns whether a read in {@code database} uses a view or a function that only the leader can evaluate.
+     * Returns whether a read in {@code database} uses a table, view or function that only the leader can evaluate.
      *
      * @param sql supplies the statement, one character per byte
      */

@@ -83,6 +83,7 @@ final class MariaDbEngine extends SqlEngine {
     public void prepare() {
         try (AdminSession session = openSession()) {
             EngineRequirements.check(session);
+            emptiedTables().record(/* open= */ true);
             stopApplier(session);
             EngineRequirements.apply(session);
             session.execute("SET GLOBAL read_only=1");

@@ -88,6 +88,7 @@ final class MySqlEngine extends SqlEngine {
     public void prepare() {
         try (AdminSession session = openSession()) {
             EngineRequirements.check(session);
+            emptiedTables().record(/* open= */ false);
             stopApplier(session);
             EngineRequirements.apply(session);
             variables().stopLeading();
