@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResponseStream {
     private static final int MAX_CONTROL_BYTES = 1 << 20;
-    private static final int MAX_EDITED_ROW_BYTES = 256;
+    private static final int MAX_EDITED_ROW_BYTES = 2048;
     private static final int SPARE_BYTES = 64; // Room for inserted packets and session changes.
     private static final int MAX_LOOKAHEAD_BYTES = 2048; // The rest of a chunk may belong to later results.
 
@@ -183,7 +183,7 @@ public final class ResponseStream {
         rowObserver = observer;
     }
 
-    /** Lets {@code editor} replace rows of up to 256 bytes. The body that it receives stays this stream's. */
+    /** Lets {@code editor} replace rows of up to 2,048 bytes. The body that it receives stays this stream's. */
     public void editShortRows(Function<ByteBuf, Optional<Payload>> editor) {
         rowEditor = editor;
     }

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -113,6 +114,59 @@ class GeneratedStatementsIT {
                     Statement statement = engine.createStatement()) {
                 assertThat(Engines.column(statement, engines))
                         .containsExactly("MyISAM", "MyISAM", "InnoDB", "InnoDB", "InnoDB");
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tags.BOTH_PRODUCTS)
+    void trackingVariablesHaveTheValuesOfAPlainServer() throws Exception {
+        List<String> changes = List.of(
+                "DO 0",
+                "SET autocommit = 0, session_track_system_variables ="
+                        + " CONCAT(@@session_track_system_variables, ',transaction_isolation')",
+                "SET session_track_state_change = 1, session_track_transaction_info = 'invalid'",
+                "SET @saved = @@session.session_track_system_variables, @@session_track_schema = 0",
+                "SET session_track_system_variables = '*', session_track_transaction_info = STATE",
+                "SET session_track_system_variables = @saved, session_track_schema = NOT @@session_track_schema");
+        List<String> expected;
+        try (Connection engine = cluster.leader().connectEngine()) {
+            expected = readTrackersAfter(changes, engine);
+        }
+        for (TestNode node : List.of(cluster.leader(), cluster.follower())) {
+            String url = "jdbc:mysql://" + node.host() + ":" + node.clientPort()
+                    + "/?allowPublicKeyRetrieval=true&useServerPrepStmts=true";
+            try (Connection client = DriverManager.getConnection(url, "generator", "generator")) {
+                assertThat(readTrackersAfter(changes, client)).containsExactlyElementsOf(expected);
+            }
+        }
+    }
+
+    private static List<String> readTrackersAfter(List<String> changes, Connection session) throws SQLException {
+        String query = "SELECT @@session_track_system_variables, @@SESSION.session_track_schema,"
+                + " @@session_track_state_change, @@session_track_transaction_info, @@autocommit";
+        List<String> seen = new ArrayList<>();
+        try (Statement statement = session.createStatement();
+                PreparedStatement prepared = session.prepareStatement(query)) {
+            for (String change : changes) {
+                try {
+                    statement.execute(change);
+                } catch (SQLException e) {
+                    seen.add("error " + e.getErrorCode());
+                }
+                addCells(statement.executeQuery(query), seen);
+                addCells(prepared.executeQuery(), seen);
+                addCells(statement.executeQuery("SHOW VARIABLES LIKE 'session_track%'"), seen);
+                addCells(statement.executeQuery("SHOW GLOBAL VARIABLES LIKE 'session_track%'"), seen);
+            }
+        }
+        return seen;
+    }
+
+    private static void addCells(ResultSet rows, List<String> cells) throws SQLException {
+        while (rows.next()) {
+            for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
+                cells.add(rows.getMetaData().getColumnLabel(column) + "=" + rows.getString(column));
             }
         }
     }

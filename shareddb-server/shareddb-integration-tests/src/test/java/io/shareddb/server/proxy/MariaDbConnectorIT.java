@@ -272,8 +272,7 @@ class MariaDbConnectorIT {
             statement.execute("ROLLBACK");
             assertThat(pinReasons(connection)).isEmpty();
             assertThat(ProxyEngine.queryValue(connection, "SELECT @@session_track_system_variables"))
-                    .contains("lock_wait_timeout")
-                    .contains(leaderEngine.isMariaDb() ? "last_gtid" : "session_track_gtids");
+                    .isEqualTo("lock_wait_timeout");
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  *
  * @param fixedTrackers the assignments of the tracking variables that clients may not change
  * @param trackersFormat the assignments of the other tracking variables, with {@code %s} for the list of variables
- * @param trackedVariables the system variables that {@link #setup()} makes the engine report
+ * @param trackedVariables the system variables that {@link #setup} makes the engine report
  * @param protectedVariables the tracked variables that clients may not change, each with its value as the engine
  *     reports it. A session that bypasses {@link StatementPolicy}, for example with dynamic SQL, is closed when the
  *     engine reports another value. Engines also report assignments that change nothing.
@@ -62,10 +62,12 @@ public record SessionDialect(
     /**
      * Returns the statement that makes the engine report the state that the proxy tracks. The proxy sends it once on
      * each new backend connection and after each reset.
+     *
+     * @param clientVariables as for {@link #restoreTracking}
      */
-    public String setup() {
+    public String setup(Set<String> clientVariables) {
         List<String> assignments = new ArrayList<>(fixedTrackers);
-        assignments.add(trackers(Set.of()));
+        assignments.add(trackers(clientVariables));
         return "SET SESSION " + String.join(", ", assignments);
     }
 

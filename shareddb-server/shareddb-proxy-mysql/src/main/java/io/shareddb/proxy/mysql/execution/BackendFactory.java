@@ -320,7 +320,8 @@ final class BackendFactory {
         }
         LocalEngine engine = attempt.engine();
         if (backend.route().local() && engine != null) {
-            setup.addFirst(engine.flavor().sessions().setup());
+            setup.addFirst(
+                    engine.flavor().sessions().setup(session.state().tracked().variables()));
         }
         if (backend.route().role() == ConnectionRole.WRITER) {
             attempt.initialSql().ifPresent(setup::add);

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command, as the parser describes it. It owns its packet, which a step may rewrite. Event loop only. */
@@ -48,7 +49,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     private @Nullable StatementCounter counter;
     private @Nullable PreparedStatement prepared;
     private @Nullable Statement statementToPrepare;
-    private Map<String, Long> shownValues = Map.of();
+    private Supplier<Map<String, String>> shownValues = Map::of;
     private boolean includesTypes;
     private Set<StateKind> mentioned = Set.of();
     private ReadHint hint = ReadHint.NONE;
@@ -155,23 +156,24 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Makes the result of a {@code SHOW} statement report {@code values} for the variables with these names. */
-    public ClientCommand showing(Map<String, Long> values) {
+    public ClientCommand showing(Supplier<Map<String, String>> values) {
         shownValues = values;
         return this;
     }
 
     /** Applies {@link #showing} to the response. */
     void editRows(ResponseStream response) {
-        if (!shownValues.isEmpty()) {
+        Map<String, String> values = shownValues.get();
+        if (!values.isEmpty()) {
             response.editShortRows(row -> {
                 // A binary row of two strings differs from a text row only by its header and its NULL bitmap.
                 int prefixBytes = isExecute() ? 2 : 0;
                 String bytes = row.toString(StandardCharsets.ISO_8859_1);
-                return shownValues.keySet().stream()
+                return values.keySet().stream()
                         .filter(name -> bytes.startsWith((char) name.length() + name, prefixBytes))
                         .findAny()
-                        .<Payload>map(name -> out -> TextRow.of(name, String.valueOf(shownValues.get(name)))
-                                .write(out.writeZero(prefixBytes)));
+                        .<Payload>map(name ->
+                                out -> TextRow.of(name, values.get(name)).write(out.writeZero(prefixBytes)));
             });
         }
     }

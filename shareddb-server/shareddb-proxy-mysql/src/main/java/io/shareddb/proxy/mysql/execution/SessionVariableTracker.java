@@ -41,6 +41,7 @@ final class SessionVariableTracker {
     private final Backend backend;
     private final Runnable onComplete;
     private final Deque<String> cleanup = new ArrayDeque<>(0);
+    private final boolean failed;
     private boolean trackersChanged;
 
     /**
@@ -53,6 +54,7 @@ final class SessionVariableTracker {
         this.state = session.state();
         this.backend = response.backend();
         this.onComplete = onComplete;
+        this.failed = response.failed();
     }
 
     /** Starts tracking the effects of the completed command. */
@@ -271,7 +273,11 @@ final class SessionVariableTracker {
                 markNotReplayable();
             }
         } else if (TrackedChanges.isTrackingVariable(variable)) {
-            state.tracked().set(variable, result.value().orElse(""), requiredVariables());
+            String value = result.value().orElse("");
+            // After a failure, the engine may still have the proxy's value.
+            if (!failed || !TrackedChanges.isProxyValue(variable, value, requiredVariables())) {
+                state.tracked().set(variable, value);
+            }
         } else {
             boolean upToDate = isUpToDate();
             recordValue(variable, result.value(), result.numeric());

@@ -13,6 +13,7 @@ import io.shareddb.proxy.mysql.sql.SessionReferences;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.stats.ProxyCounter;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +56,7 @@ public final class SessionQueries {
 
     /** Rewrites {@code text}. Completes on the event loop with the statement to execute instead. */
     public CompletionStage<String> rewrite(String text) {
-        String sql = withSessionValues(text);
+        String sql = withTrackers(withSessionValues(text));
         boolean multiStatements = session.capabilities().has(Capability.MULTI_STATEMENTS);
         List<SessionReferences.Kill> embeddedKills =
                 multiStatements ? SessionReferences.findKills(sql, backslashEscapes()) : List.of();
@@ -68,19 +69,33 @@ public final class SessionQueries {
         return rewritten.thenApply(ClientCharset::unmarkTrailingBytes);
     }
 
-    /** Returns the variables that {@code statement} must report for this node, instead of for an engine. */
-    public Map<String, Long> shownValues(Statement statement, Supplier<String> sql) {
+    /**
+     * Returns the variables that {@code statement} must report for this node or session, instead of for an engine. The
+     * supplier must be called once the session has a backend.
+     */
+    public Supplier<Map<String, String>> shownValues(Statement statement, Supplier<String> sql) {
         if (session.isPeer() || statement.changesRows()) {
-            return Map.of();
+            return Map::of;
         }
         if (statement.target() == Statement.Target.NODE) {
-            long connections = session.metrics().count(ProxyCounter.CONNECTIONS);
-            return Map.of("Threads_connected", (long) sessions.clientCount(), "Connections", connections);
+            return () -> Map.of(
+                    "Threads_connected",
+                    String.valueOf(sessions.clientCount()),
+                    "Connections",
+                    String.valueOf(session.metrics().count(ProxyCounter.CONNECTIONS)));
         }
-        return statement.target() == Statement.Target.LEADER
-                        && SessionReferences.isShowVariables(sql.get(), backslashEscapes())
-                ? Map.of("port", (long) session.serverPort(), "report_port", (long) session.serverPort())
-                : Map.of();
+        if (statement.target() != Statement.Target.LEADER
+                || !SessionReferences.isShowVariables(sql.get(), backslashEscapes())) {
+            return Map::of;
+        }
+        boolean global = SessionReferences.showsGlobalValues(sql.get(), backslashEscapes());
+        return () -> {
+            Map<String, String> values =
+                    new HashMap<>(global ? Map.of() : session.state().tracked().values());
+            values.put("port", String.valueOf(session.serverPort()));
+            values.put("report_port", String.valueOf(session.serverPort()));
+            return values;
+        };
     }
 
     public Preparation prepare(String text) {
@@ -93,7 +108,7 @@ public final class SessionQueries {
         String placeholder = KillStatement.Computed.parse(sql)
                 .map(kill -> "DO " + kill.id())
                 .orElseGet(() -> withProcessList(
-                        SessionReferences.withLockOwners(sql, backslashEscapes(), Map.of()), List.of()));
+                        SessionReferences.withLockOwners(withTrackers(sql), backslashEscapes(), Map.of()), List.of()));
         return new Preparation(ClientCharset.unmarkTrailingBytes(placeholder), placeholder.equals(sql) ? "" : sql);
     }
 
@@ -109,10 +124,11 @@ public final class SessionQueries {
 
     /** Regenerates {@code prepared} from its template with the current cluster state. */
     public CompletionStage<Void> refresh(PreparedStatement prepared) {
-        return withClusterState(prepared.template(), prepared.template()).thenAccept(sql -> {
-            prepared.replaceText(ClientCharset.unmarkTrailingBytes(sql));
-            session.backends().all().forEach(backend -> backend.closeStatement(prepared.id()));
-        });
+        return withClusterState(withTrackers(prepared.template()), prepared.template())
+                .thenAccept(sql -> {
+                    prepared.replaceText(ClientCharset.unmarkTrailingBytes(sql));
+                    session.backends().all().forEach(backend -> backend.closeStatement(prepared.id()));
+                });
     }
 
     /** Substitutes the lock owners and the process list into {@code sql}, which the client sent as {@code text}. */
@@ -136,6 +152,11 @@ public final class SessionQueries {
                 unqualified ? SessionReferences.withQualifiedProcessList(sql, backslashEscapes()) : sql,
                 backslashEscapes(),
                 session.id());
+    }
+
+    private String withTrackers(String sql) {
+        return SessionReferences.withTrackers(
+                sql, backslashEscapes(), session.state().tracked()::expression);
     }
 
     private String withProcessList(String sql, List<ProcessEntry> entries) {

@@ -3,18 +3,22 @@ package io.shareddb.proxy.mysql.sql;
 import io.shareddb.engine.mysql.sql.HintScanner;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
  * Finds and rewrites references to sessions, which an engine would resolve against its own connections. These are
- * {@code CONNECTION_ID()}, the server's port, the table {@code information_schema.PROCESSLIST}, and {@code KILL} in a
- * multi-statement query. Stateless.
+ * {@code CONNECTION_ID()}, the server's port, the tracking variables, the table
+ * {@code information_schema.PROCESSLIST}, and {@code KILL} in a multi-statement query. Stateless.
  */
 public final class SessionReferences {
     private static final String CONNECTION_ID = "CONNECTION_ID";
@@ -69,6 +73,7 @@ public final class SessionReferences {
             "global.port",
             "@@report_port",
             "global.report_port",
+            "session_track_",
             "global_variables",
             "session_variables"));
 
@@ -131,6 +136,66 @@ public final class SessionReferences {
 
     private static boolean namesPort(Token token, Token.Kind kind) {
         return token.kind() == kind && PORT.matcher(token.text()).matches();
+    }
+
+    /**
+     * Makes each read of a tracking variable return the client's value, because the engine's includes the proxy's
+     * items. DDL is not changed, nor is a read after a statement that assigns the variable.
+     *
+     * @param expressions returns the expression for a lower-case name, or empty if that is not a tracking variable
+     */
+    public static String withTrackers(
+            String sql, boolean backslashEscapes, Function<String, Optional<String>> expressions) {
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        if (tokens.stream().anyMatch(SessionReferences::isDdlKeyword)) {
+            return sql;
+        }
+        Set<Integer> reads = new HashSet<>(); // The offsets in the text.
+        Set<String> assigned = new HashSet<>();
+        for (List<Token> statement : StatementClassifier.split(tokens)) {
+            Map<Integer, String> targets = assignedTrackers(statement);
+            for (Token token : statement) {
+                if (token.kind() == Token.Kind.SYSTEM_VARIABLE
+                        && expressions.apply(lowerCase(token.text())).isPresent()
+                        && !targets.containsKey(token.begin())
+                        && !assigned.contains(lowerCase(token.text()))) {
+                    reads.add(token.begin());
+                }
+            }
+            assigned.addAll(targets.values());
+        }
+        // The variable stays in the expression, so that the engine still determines the type and checks the name.
+        return replace(sql, tokens, i -> reads.contains(tokens.get(i).begin()), 1, written -> {
+            String name = lowerCase(SystemVariableNames.normalize(written.substring("@@".length())));
+            return "(IF(TRUE, " + expressions.apply(name).orElseThrow() + ", " + written + "))";
+        });
+    }
+
+    /** Returns the names of the tracking variables that a {@code SET} assigns, by their offset in the text. */
+    private static Map<Integer, String> assignedTrackers(List<Token> statement) {
+        if (!statement.get(0).isWord("SET")) {
+            return Map.of();
+        }
+        Map<Integer, String> targets = new HashMap<>();
+        for (int i = 1; i + 1 < statement.size(); i = SetRules.endOfValue(statement, i) + 1) {
+            Token target = statement.get(SetRules.isSessionScope(statement.get(i)) ? i + 1 : i);
+            if (SetRules.isTracker(target)) {
+                targets.put(target.begin(), lowerCase(target.text()));
+            }
+        }
+        return targets;
+    }
+
+    private static String lowerCase(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns whether the {@code SHOW} statement {@code sql} has the scope {@code GLOBAL}. */
+    public static boolean showsGlobalValues(String sql, boolean backslashEscapes) {
+        SqlTokens cursor = new SqlTokens(sql, backslashEscapes);
+        cursor.advance();
+        cursor.advance();
+        return cursor.is("GLOBAL");
     }
 
     /** Returns whether {@code sql} is a single {@code SHOW VARIABLES} statement. */

@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The account, roles and variables that an engine gave a new connection. A single server fixes them at the login. The
  * proxy therefore keeps those of a session's first connection, and restores them on every later one. Immutable.
  *
- * @param values the values of {@link #FACTS}, and then those of {@code variables}
+ * @param values the values of {@link #FACTS}, of {@code variables}, and of the global tracking variables
  */
 public record LoginDefaults(List<String> variables, List<String> values) {
     private static final List<String> FACTS = List.of(
@@ -24,6 +25,9 @@ public record LoginDefaults(List<String> variables, List<String> values) {
             "@@GLOBAL.wait_timeout",
             "@@GLOBAL.interactive_timeout",
             "@@max_connections");
+    private static final String GLOBAL_TRACKERS = TrackedChanges.INHERITED.stream()
+            .map(name -> ", IFNULL(@@GLOBAL." + name + ", '')")
+            .collect(Collectors.joining());
     static final List<String> TRANSACTION_TIMEOUTS =
             List.of("idle_transaction_timeout", "idle_write_transaction_timeout", "idle_readonly_transaction_timeout");
     private static final String RECENT =
@@ -55,7 +59,7 @@ public record LoginDefaults(List<String> variables, List<String> values) {
     /** Returns the query for an engine of {@code version}, whose single value {@link #parse} accepts. */
     public static String query(String version) {
         return "SELECT CONCAT_WS(CHAR(0), " + String.join(", ", FACTS) + ", @@"
-                + String.join(", @@", variablesOf(version)) + ") LIMIT 1";
+                + String.join(", @@", variablesOf(version)) + GLOBAL_TRACKERS + ") LIMIT 1";
     }
 
     /** Parses the result of {@link #query}. Most sessions have the same values, so they share the strings. */
@@ -94,6 +98,11 @@ public record LoginDefaults(List<String> variables, List<String> values) {
 
     String value(String variable) {
         return values.get(FACTS.size() + variables.indexOf(variable));
+    }
+
+    /** Returns the global value of one of {@link TrackedChanges#INHERITED}. */
+    String globalTracker(String variable) {
+        return values.get(FACTS.size() + variables.size() + TrackedChanges.INHERITED.indexOf(variable));
     }
 
     /** Returns whether a connection that started with {@code other} has this account, and needs nothing restored. */

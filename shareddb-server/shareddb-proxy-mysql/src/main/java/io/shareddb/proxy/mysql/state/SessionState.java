@@ -70,6 +70,7 @@ public final class SessionState {
     /** Adopts the defaults and the status flags of the session's first backend. */
     public void adoptDefaults(LoginDefaults defaults, ServerStatus status) {
         loginDefaults = defaults;
+        tracked.adoptDefaults(defaults);
         ServerStatus flags = defaults.autocommit() ? status : status.without(StatusFlag.AUTOCOMMIT);
         transaction.onResponse(ConnectionRole.WRITER, flags.without(StatusFlag.IN_TRANSACTION));
         if (defaults.value("sql_auto_is_null").matches("1|ON")) {

@@ -4,12 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionReferencesTest {
+    @Test
+    void replacesOnlyTheReadsOfATrackerBeforeItsAssignment() {
+        String sql = "SET @a = @@GLOBAL.session_track_schema, @@session_track_schema = %s; DO @@session_track_schema";
+        Function<String, Optional<String>> values =
+                name -> Optional.of("0").filter(any -> name.equals("session_track_schema"));
+        assertThat(SessionReferences.withTrackers(sql.formatted("@@local.session_track_schema"), true, values))
+                .isEqualTo(sql.formatted("(IF(TRUE, 0, @@local.session_track_schema))"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     SELECT CONNECTION_ID()                       | SELECT 7 AS `CONNECTION_ID()`
