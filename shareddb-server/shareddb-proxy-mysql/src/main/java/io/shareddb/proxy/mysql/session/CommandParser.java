@@ -356,7 +356,9 @@ final class CommandParser {
             return Optional.empty(); // The node that executes the statement checks it again.
         }
         boolean backslashEscapes = backslashEscapes();
-        if (TrackerChange.isNamedIn(sql, backslashEscapes) && !preservesTracking(classify(sql))) {
+        if (TrackerChange.isNamedIn(sql, backslashEscapes)
+                && (!preservesTracking(classify(sql))
+                        || (session.engine().isMariaDb() && TrackerChange.precedesWrite(sql, backslashEscapes)))) {
             return Optional.of(ProxyErrors.refused(TrackerChange.REFUSAL));
         }
         return engine.get()

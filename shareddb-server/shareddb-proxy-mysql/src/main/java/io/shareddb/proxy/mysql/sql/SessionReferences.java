@@ -172,7 +172,7 @@ public final class SessionReferences {
     }
 
     /** Returns the names of the tracking variables that a {@code SET} assigns, by their offset in the text. */
-    private static Map<Integer, String> assignedTrackers(List<Token> statement) {
+    static Map<Integer, String> assignedTrackers(List<Token> statement) {
         if (!statement.get(0).isWord("SET")) {
             return Map.of();
         }

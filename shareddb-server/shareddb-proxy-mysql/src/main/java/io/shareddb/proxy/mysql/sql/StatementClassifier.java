@@ -185,7 +185,7 @@ public final class StatementClassifier {
         };
     }
 
-    private static Statement classifySingle(List<Token> tokens) {
+    static Statement classifySingle(List<Token> tokens) {
         int first = 0;
         while (first < tokens.size() && tokens.get(first).isSymbol("(")) {
             first++; // (SELECT …) UNION (SELECT …)

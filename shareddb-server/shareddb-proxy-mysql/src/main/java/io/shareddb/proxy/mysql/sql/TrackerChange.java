@@ -25,6 +25,28 @@ public final class TrackerChange {
     private TrackerChange() {}
 
     /**
+     * Returns whether a statement that may write follows an assignment of the tracked variables in the same query. The
+     * proxy restores its own items only after the query, so MariaDB would not report that commit.
+     */
+    public static boolean precedesWrite(String sql, boolean backslashEscapes) {
+        boolean changed = false;
+        for (List<Token> tokens : StatementClassifier.split(
+                Tokenizer.tokenize(sql, backslashEscapes).list())) {
+            if (changed && mayWrite(StatementClassifier.classifySingle(tokens))) {
+                return true;
+            }
+            changed |= SessionReferences.assignedTrackers(tokens).containsValue("session_track_system_variables");
+        }
+        return false;
+    }
+
+    private static boolean mayWrite(Statement statement) {
+        return !statement.setsVariables()
+                && statement.kind() != Statement.Kind.READ
+                && statement.kind() != Statement.Kind.USE;
+    }
+
+    /**
      * Returns whether {@code sql} names one of the tracking variables outside of string data and comments.
      *
      * @param backslashEscapes false if the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}

@@ -37,6 +37,15 @@ class TrackerChangeTest {
     }
 
     @Test
+    void findsAWriteAfterAChangeInTheSameQuery() {
+        String change = "SET autocommit = 1, @@session_track_system_variables = ''";
+        assertThat(TrackerChange.precedesWrite(change + "; SELECT 1; DELETE FROM t", true))
+                .isTrue();
+        assertThat(TrackerChange.precedesWrite("DELETE FROM t; " + change + "; SET NAMES utf8; USE d; SELECT 1", true))
+                .isFalse();
+    }
+
+    @Test
     void honorsNoBackslashEscapes() {
         String sql = "SELECT 'a\\'; SET session_track_gtids = OFF -- '";
         assertThat(TrackerChange.isNamedIn(sql, true)).isFalse();
