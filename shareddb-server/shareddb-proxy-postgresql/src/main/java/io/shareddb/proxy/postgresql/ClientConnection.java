@@ -253,8 +253,8 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     }
 
     @Override
-    public void admitStatement(boolean always) {
-        session().ifPresent(current -> current.admitStatement(always));
+    public void admitStatement(boolean nested) {
+        session().ifPresent(current -> current.admitStatement(nested));
     }
 
     @Override

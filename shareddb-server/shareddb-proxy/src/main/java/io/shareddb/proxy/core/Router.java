@@ -7,15 +7,13 @@ public final class Router {
     /** The role of this node. */
     public enum Role {
         LEADER,
-        /** The node still leads, but a switchover has begun. */
-        SWITCHING,
         FOLLOWER,
         /** The node is not the leader, and its engine serves no reads. */
         UNREADABLE;
 
         public static Role of(RoleView view) {
             if (view.writable()) {
-                return view.switching() ? SWITCHING : LEADER;
+                return LEADER;
             }
             return view.readable() ? FOLLOWER : UNREADABLE;
         }
@@ -44,9 +42,6 @@ public final class Router {
         /** Returns whether the client is another node's proxy. */
         boolean isPeer();
 
-        /** Returns whether a switchover waits for the session, for example because it has an open transaction. */
-        boolean hasUnfinishedWork();
-
         /** Returns whether the session has state that exists only on the leader's engine. */
         boolean isPinned();
 
@@ -67,12 +62,9 @@ public final class Router {
 
     private Router() {}
 
-    /** Returns the destination of a command. The connection to it need not be open yet. */
+    /** Returns the destination of a command that no {@link SwitchoverHold} blocks. It need not be connected yet. */
     public static Route route(Role role, EngineRequirement requirement, RoutingContext session) {
-        if (role == Role.SWITCHING && !session.hasUnfinishedWork()) {
-            return Route.WAIT; // Open transactions may finish, but no new one starts.
-        }
-        if (role == Role.LEADER || role == Role.SWITCHING) {
+        if (role == Role.LEADER) {
             return session.hasLeaderConnection() || session.isEngineRunning() ? Route.LEADER : Route.WAIT;
         }
         if (session.isPeer()) {

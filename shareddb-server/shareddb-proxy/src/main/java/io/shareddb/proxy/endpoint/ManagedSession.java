@@ -1,6 +1,7 @@
 package io.shareddb.proxy.endpoint;
 
 import io.netty.channel.EventLoop;
+import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.SessionActivity;
 import java.util.Optional;
@@ -44,12 +45,8 @@ public interface ManagedSession {
 
     WorkState workState();
 
-    /**
-     * Runs the command that a switchover holds. The session counts as busy from now on.
-     *
-     * @param always whether the command may begin a transaction or take a lock
-     */
-    default void admitStatement(boolean always) {}
+    /** Calls {@link SwitchoverHold#admit} for the command that waits, if any, and runs it if it is admitted. */
+    void admitStatement(boolean nested);
 
     /** Records what this node's engine reports about the running statement. */
     void observe(LongFunction<@Nullable Observation> engine);

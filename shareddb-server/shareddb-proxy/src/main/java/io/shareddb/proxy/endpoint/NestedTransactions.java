@@ -27,6 +27,11 @@ final class NestedTransactions {
         boolean isStalled(Phase phase) {
             return activity.phase() == phase && activity.millis() >= STALL_MILLIS;
         }
+
+        /** A MongoDB driver reuses the connection of an idle transaction for other commands, which may be held. */
+        boolean isTransactionStalled() {
+            return isStalled(Phase.IDLE) || isStalled(Phase.WAITING_FOR_NODE);
+        }
     }
 
     private NestedTransactions() {}
@@ -42,7 +47,7 @@ final class NestedTransactions {
         List<Seen> open = all.stream().filter(Seen::isOpen).toList();
         List<Seen> held = new ArrayList<>(all);
         held.removeIf(seen -> !seen.isStalled(Phase.WAITING_FOR_NODE));
-        if (!open.stream().allMatch(outer -> outer.isStalled(Phase.IDLE))) {
+        if (!open.stream().allMatch(Seen::isTransactionStalled)) {
             return;
         }
         for (Seen outer : open) {

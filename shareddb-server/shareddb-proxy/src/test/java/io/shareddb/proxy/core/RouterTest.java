@@ -12,8 +12,6 @@ class RouterTest {
         "LEADER, ANY_ENGINE, engine, LEADER",
         "LEADER, LEADER, writer peer, LEADER",
         "LEADER, ANY_ENGINE, reader leader, WAIT",
-        "SWITCHING, ANY_ENGINE, writer engine, WAIT",
-        "SWITCHING, LEADER, writer transaction, LEADER",
         "FOLLOWER, ANY_ENGINE, engine leader, LOCAL",
         "FOLLOWER, ANY_ENGINE, reader last, LOCAL",
         "FOLLOWER, ANY_ENGINE, leader, LEADER",
@@ -36,11 +34,6 @@ class RouterTest {
         @Override
         public boolean isPeer() {
             return facts.contains("peer");
-        }
-
-        @Override
-        public boolean hasUnfinishedWork() {
-            return facts.contains("transaction");
         }
 
         @Override

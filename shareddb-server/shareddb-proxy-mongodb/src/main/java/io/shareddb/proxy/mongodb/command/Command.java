@@ -3,6 +3,7 @@ package io.shareddb.proxy.mongodb.command;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.engine.mongodb.wire.MalformedMessageException;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.proxy.core.SwitchoverHold;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -35,6 +36,9 @@ public record Command(
     private static final Set<String> NEED_NO_SPACE = Set.of("""
             drop dropDatabase dropIndexes deleteIndexes dropUser dropRole revokeRolesFromUser \
             replSetResizeOplog setParameter logRotate""".split(" "));
+
+    private static final Set<String> CHANGE_DOCUMENTS =
+            Set.of("insert", "update", "delete", "findAndModify", "findandmodify", "bulkWrite");
 
     /** The effect of a command. */
     public enum Kind {
@@ -156,6 +160,18 @@ public record Command(
 
     public boolean endsTransaction() {
         return kind == Kind.COMMIT || kind == Kind.ABORT;
+    }
+
+    /** Classifies the command for a switchover. */
+    public SwitchoverHold.Kind holdKind() {
+        return switch (scope) {
+            case OPEN_TRANSACTION -> SwitchoverHold.Kind.CONTINUATION;
+            case NEW_TRANSACTION -> SwitchoverHold.Kind.OPENING;
+            case NONE, RETRYABLE_WRITE ->
+                kind == Kind.WRITE && !CHANGE_DOCUMENTS.contains(name)
+                        ? SwitchoverHold.Kind.LENGTHY
+                        : SwitchoverHold.Kind.BRIEF;
+        };
     }
 
     /** Returns whether the proxy may send the command again although an engine may have executed it. */

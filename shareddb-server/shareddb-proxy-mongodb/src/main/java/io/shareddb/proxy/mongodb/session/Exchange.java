@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mongodb.session;
 
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.ProxyError;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
@@ -29,6 +30,7 @@ final class Exchange {
 
     private final Command command;
     private final long receivedNanos;
+    private final SwitchoverHold hold = new SwitchoverHold();
     private @Nullable Message request;
     private @Nullable Message reply;
     private ReplyStatus status = ReplyStatus.OK;
@@ -52,6 +54,10 @@ final class Exchange {
 
     Phase phase() {
         return phase;
+    }
+
+    SwitchoverHold hold() {
+        return hold;
     }
 
     long receivedNanos() {

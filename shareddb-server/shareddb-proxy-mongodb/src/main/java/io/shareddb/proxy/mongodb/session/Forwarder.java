@@ -5,6 +5,7 @@ import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.engine.mongodb.wire.WriteTargets;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
+import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.mongodb.auth.Login;
@@ -98,7 +99,7 @@ final class Forwarder {
         releaseUnusable(role);
         if (peer && (leader == null || !node.isSelf(leader) || (established && backend == null))) {
             giveUp(exchange, "this node has lost the primary");
-        } else if (leader == null || isHeld(exchange.command(), role, leader)) {
+        } else if (leader == null || isHeld(exchange, role, leader)) {
             checkDeadline(exchange);
         } else if (backend != null) {
             dispatch(exchange, backend);
@@ -109,11 +110,20 @@ final class Forwarder {
         }
     }
 
-    /** A switchover holds new work, but lets open transactions finish. */
-    private boolean isHeld(Command command, RoleView role, NodeId leader) {
+    private boolean isHeld(Exchange exchange, RoleView role, NodeId leader) {
         return node.isSelf(leader)
                 && !cursorsOnly
-                && (!role.writable() || (role.switching() && command.scope() != Command.Scope.OPEN_TRANSACTION));
+                && (!role.writable() || exchange.hold().blocks(role, () -> holdKind(exchange)));
+    }
+
+    /** The first request of a peer restores its client's login. */
+    private SwitchoverHold.Kind holdKind(Exchange exchange) {
+        return peer && !established ? SwitchoverHold.Kind.BRIEF : exchange.command().holdKind();
+    }
+
+    /** Lets {@code exchange} pass a switchover if its kind allows that. Returns whether it can advance now. */
+    boolean admit(Exchange exchange, boolean nested) {
+        return exchange.phase() == Exchange.Phase.WAITING && exchange.hold().admit(holdKind(exchange), nested);
     }
 
     private void checkDeadline(Exchange exchange) {

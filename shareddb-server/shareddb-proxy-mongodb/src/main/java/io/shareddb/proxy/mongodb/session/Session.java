@@ -399,8 +399,19 @@ public final class Session implements ManagedSession {
     }
 
     @Override
+    public void admitStatement(boolean nested) {
+        Exchange current = exchange;
+        if (current != null && forwarder.admit(current, nested)) {
+            pump.run();
+        }
+    }
+
+    @Override
     public WorkState workState() {
         Exchange current = exchange;
+        if (current != null && current.hold().isAdmitted() && current.phase() == Exchange.Phase.WAITING) {
+            return WorkState.BUSY;
+        }
         // A switchover need not wait for a read, because the next primary can repeat it.
         boolean writes =
                 current != null && current.command().kind() != Command.Kind.READ && forwarder.isWorking(current);

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.proxy.core.SwitchoverHold;
 import java.nio.charset.StandardCharsets;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -143,6 +144,25 @@ class CommandTest {
 
         request[Message.HEADER_BYTES] = 2; // The flag moreToCome suppresses the reply.
         assertThat(isRefused(Message.readRequest(request))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            CONTINUATION | insert: 'c', txnNumber: 1, autocommit: false
+            CONTINUATION | commitTransaction: 1, txnNumber: 1, autocommit: false
+            BRIEF        | hello: 1
+            BRIEF        | saslContinue: 1
+            BRIEF        | find: 'c'
+            BRIEF        | getMore: 7
+            BRIEF        | update: 'c'
+            BRIEF        | insert: 'c', txnNumber: 1
+            OPENING      | find: 'c', txnNumber: 1, autocommit: false, startTransaction: true
+            LENGTHY      | createIndexes: 'c'
+            LENGTHY      | aggregate: 'c', pipeline: [{$out: 'd'}]
+            LENGTHY      | unknownCommand: 1
+            """)
+    void commandIsClassifiedForASwitchover(SwitchoverHold.Kind expected, String fields) {
+        assertThat(Command.of(message(fields)).holdKind()).isEqualTo(expected);
     }
 
     @Test

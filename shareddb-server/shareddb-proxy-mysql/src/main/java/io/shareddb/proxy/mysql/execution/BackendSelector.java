@@ -32,8 +32,10 @@ final class BackendSelector implements Router.RoutingContext {
                 && !execution.requiresLeader()) {
             return counting.route().role(); // A switchover must not separate a query from its FOUND_ROWS().
         }
-        Router.Role role = execution.isAdmitted() && view.writable() ? Router.Role.LEADER : Router.Role.of(view);
-        return switch (Router.route(role, requirementOf(execution), this)) {
+        if (execution.hold().blocks(view, () -> execution.holdKind(session.state()))) {
+            return null;
+        }
+        return switch (Router.route(Router.Role.of(view), requirementOf(execution), this)) {
             case LOCAL -> ConnectionRole.READER;
             case LEADER -> ConnectionRole.WRITER;
             case WAIT -> null;
@@ -58,11 +60,6 @@ final class BackendSelector implements Router.RoutingContext {
     @Override
     public boolean isPeer() {
         return session.isPeer();
-    }
-
-    @Override
-    public boolean hasUnfinishedWork() {
-        return session.state().inTransaction() || session.state().pins().hasRecentLock();
     }
 
     @Override

@@ -19,14 +19,12 @@ import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.policy.FailurePolicy;
-import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +39,6 @@ public final class CommandExecutor implements Backend.Owner {
 
     /** The time in which a client or a node usually sends the question that belongs to its last command. */
     private static final Duration FOLLOW_UP = Duration.ofMillis(70);
-
-    private static final Set<Kind> BRIEF_KINDS = Set.of(Kind.READ, Kind.DML, Kind.SET, Kind.USE);
 
     private final Session session;
     private final ClientConnection client;
@@ -238,18 +234,10 @@ public final class CommandExecutor implements Backend.Owner {
         return steps.readState(() -> {}) || writer.isBusy();
     }
 
-    /** Runs the command that a switchover holds. Unless {@code always}, it must leave no transaction or lock. */
-    public void admitStatement(boolean always) {
+    /** Runs the command that a switchover holds, if its kind allows that. */
+    public void admitStatement(boolean nested) {
         Execution held = active.execution();
-        if (held == null || !held.isWaiting()) {
-            return;
-        }
-        boolean isBrief = !(held.request() instanceof ClientCommand command)
-                || !command.runsStatement()
-                || (BRIEF_KINDS.contains(command.statement().kind())
-                        && !command.statement().mayPin());
-        if (always || (isBrief && session.state().isAutocommit())) {
-            held.admit();
+        if (held != null && held.isWaiting() && held.hold().admit(held.holdKind(session.state()), nested)) {
             steps.advance();
         }
     }

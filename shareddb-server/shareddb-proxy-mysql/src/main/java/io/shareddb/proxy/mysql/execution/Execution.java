@@ -2,8 +2,10 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.state.SessionState;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -62,13 +64,13 @@ public final class Execution {
     }
 
     private final Request request;
+    private final SwitchoverHold hold = new SwitchoverHold();
     private final Set<StateKind> provenValues = EnumSet.noneOf(StateKind.class);
     private long startNanos;
     private Phase phase = Phase.ROUTING;
     private volatile @Nullable ResponseListener inFlight; // Monitoring reads its age from other threads.
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable LongAdder waiters; // Counts this command while the timer runs.
-    private boolean admitted;
     private boolean requiresLeader;
     private boolean prefersLeader;
     private boolean refusedLocally;
@@ -94,13 +96,22 @@ public final class Execution {
         return response != null && response.isHeld() ? Phase.AWAITING_COMMIT : phase;
     }
 
-    /** Lets the command pass a switchover. */
-    void admit() {
-        admitted = true;
+    SwitchoverHold hold() {
+        return hold;
+    }
+
+    /** Classifies the command for a switchover. */
+    SwitchoverHold.Kind holdKind(SessionState state) {
+        if (state.inTransaction() || state.pins().hasRecentLock()) {
+            return SwitchoverHold.Kind.CONTINUATION;
+        }
+        return request instanceof ClientCommand command && command.runsStatement()
+                ? command.statement().holdKind(state.isAutocommit())
+                : SwitchoverHold.Kind.BRIEF;
     }
 
     public boolean isAdmitted() {
-        return admitted && isOpen();
+        return hold.isAdmitted() && isOpen();
     }
 
     /** Returns whether the command still has to be sent. */

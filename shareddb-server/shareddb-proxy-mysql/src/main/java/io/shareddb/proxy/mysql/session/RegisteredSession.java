@@ -183,8 +183,8 @@ final class RegisteredSession implements SessionHandle {
     }
 
     @Override
-    public void admitStatement(boolean always) {
-        executor.admitStatement(always);
+    public void admitStatement(boolean nested) {
+        executor.admitStatement(nested);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.sql;
 
+import io.shareddb.proxy.core.SwitchoverHold;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -208,6 +209,28 @@ public record Statement(
     /** Returns whether the statement may need disk space. */
     public boolean needsDiskSpace() {
         return changesRows() || (kind == Kind.OTHER && !setsComputedValues());
+    }
+
+    /**
+     * Classifies the statement for a switchover, in a session without a transaction or a recent lock.
+     *
+     * @param autocommit false if the session's next use of a table begins a transaction
+     */
+    public SwitchoverHold.Kind holdKind(boolean autocommit) {
+        SwitchoverHold.Kind withoutTables = mayPin() ? SwitchoverHold.Kind.OPENING : SwitchoverHold.Kind.BRIEF;
+        SwitchoverHold.Kind withTables = autocommit ? withoutTables : SwitchoverHold.Kind.OPENING;
+        return switch (kind) {
+            case SET, USE, COMMIT, ROLLBACK, SAVEPOINT, KILL -> withoutTables;
+            case READ, DML -> target == Target.NO_TABLES ? withoutTables : withTables;
+            case BEGIN -> SwitchoverHold.Kind.OPENING;
+            case LOAD -> SwitchoverHold.Kind.LENGTHY;
+            case MAINTENANCE, OTHER -> {
+                if (target != Target.LEADER) {
+                    yield withTables; // The statement sets variables to computed values, as drivers do at a login.
+                }
+                yield mayPin() || setsVariables() ? SwitchoverHold.Kind.OPENING : SwitchoverHold.Kind.LENGTHY;
+            }
+        };
     }
 
     /** Returns the names of the variables and the effects. Two statements with equal lists set the same things. */

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.mysql.sql.Statement.Effect;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
@@ -427,5 +428,28 @@ class StatementClassifierTest {
                         isEffect.getOrDefault(true, List.of()).stream()
                                 .map(Effect::valueOf)
                                 .collect(Collectors.toSet()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            BRIEF   | true  | SELECT * FROM t
+            BRIEF   | true  | UPDATE t SET a = 1
+            BRIEF   | true  | SET sql_mode = CONCAT(@@sql_mode, ',ANSI')
+            BRIEF   | false | SET NAMES utf8mb4
+            BRIEF   | false | SELECT 1
+            BRIEF   | false | ROLLBACK
+            OPENING | false | SELECT * FROM t
+            OPENING | true  | BEGIN
+            OPENING | true  | XA START 'x'
+            OPENING | true  | SELECT GET_LOCK('x', 1)
+            OPENING | true  | LOCK TABLES t WRITE
+            OPENING | true  | CALL p()
+            LENGTHY | true  | CREATE INDEX i ON t (a)
+            LENGTHY | false | ALTER TABLE t ADD b INT
+            LENGTHY | true  | DROP TABLE t
+            LENGTHY | true  | LOAD DATA LOCAL INFILE 'f' INTO TABLE t
+            """)
+    void statementIsClassifiedForASwitchover(SwitchoverHold.Kind expected, boolean autocommit, String sql) {
+        assertThat(StatementClassifier.classify(sql).holdKind(autocommit)).isEqualTo(expected);
     }
 }

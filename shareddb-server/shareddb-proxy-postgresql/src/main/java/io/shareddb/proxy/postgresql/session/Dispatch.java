@@ -5,6 +5,7 @@ import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.core.Router;
+import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Leadership;
@@ -14,10 +15,12 @@ import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.node.Role;
 import io.shareddb.proxy.postgresql.sql.CatalogEffects;
 import io.shareddb.proxy.postgresql.sql.Effect;
+import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,13 +45,13 @@ final class Dispatch implements Router.RoutingContext {
     private final ProxyNode node;
     private final Batch batch;
     private final ReadGate gate;
+    private final SwitchoverHold hold = new SwitchoverHold();
     private @Nullable CatalogEffects catalog;
     private @Nullable CompletableFuture<?> connecting;
     private @Nullable ErrorResponse failure;
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
     private boolean countedAsWaiting;
     private boolean prefersStandby;
-    private boolean admitted;
 
     Dispatch(Session session, Batch batch) {
         this.session = session;
@@ -70,13 +73,24 @@ final class Dispatch implements Router.RoutingContext {
         return catalog;
     }
 
-    /** Lets the batch pass a switchover. Unless {@code always}, it must leave no transaction or lock. */
-    void admit(boolean always) {
-        admitted |= always || !(batch.has(Effect.BEGINS) || batch.has(Effect.CHANGES_STATE));
+    /** Lets the batch pass a switchover, if its kind allows that. */
+    void admit(boolean nested) {
+        hold.admit(holdKind(), nested);
     }
 
     boolean isAdmitted() {
-        return admitted;
+        return hold.isAdmitted();
+    }
+
+    /** A batch without statements opens the session's backend. */
+    private SwitchoverHold.Kind holdKind() {
+        if (session.state().inTransaction() || session.state().isBrieflyPinned()) {
+            return SwitchoverHold.Kind.CONTINUATION;
+        }
+        return batch.statements().stream()
+                .map(SqlStatement::holdKind)
+                .max(Comparator.naturalOrder())
+                .orElse(SwitchoverHold.Kind.BRIEF);
     }
 
     /** Takes one step. Returns the backend once it is ready, and otherwise null. */
@@ -90,7 +104,7 @@ final class Dispatch implements Router.RoutingContext {
                 Router.Role.of(role),
                 prefersStandby ? Router.EngineRequirement.ANY_ENGINE : Router.EngineRequirement.LEADER,
                 this);
-        if (route == Router.Route.WAIT) {
+        if (route == Router.Route.WAIT || hold.blocks(role, this::holdKind)) {
             retryLater();
             return null;
         }
@@ -280,11 +294,6 @@ final class Dispatch implements Router.RoutingContext {
     @Override
     public boolean isPeer() {
         return session.isPeer();
-    }
-
-    @Override
-    public boolean hasUnfinishedWork() {
-        return admitted || session.state().inTransaction() || session.state().isBrieflyPinned();
     }
 
     @Override

@@ -376,8 +376,8 @@ public final class ProxySession {
     }
 
     /** See {@link ManagedSession#admitStatement}. */
-    public void admitStatement(boolean always) {
-        dispatch().ifPresent(held -> held.admit(always));
+    public void admitStatement(boolean nested) {
+        dispatch().ifPresent(held -> held.admit(nested));
     }
 
     public ManagedSession.WorkState workState() {

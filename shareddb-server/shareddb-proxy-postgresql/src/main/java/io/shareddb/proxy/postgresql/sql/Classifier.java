@@ -20,6 +20,13 @@ public final class Classifier {
     private static final Set<String> DATA_VERBS = Builtins.words("select insert update delete merge with values call");
     private static final Set<String> BEFORE_TEMPORARY = Builtins.words("create replace into local global");
 
+    /** The first tokens of all statements that are not {@linkplain SqlStatement#lengthy lengthy}. */
+    private static final Set<String> ORDINARY_VERBS = Builtins.words("""
+            ; ( abort begin call close commit deallocate declare delete discard end execute explain fetch insert listen
+            load lock merge move notify prepare release reset rollback savepoint select set show start table unlisten
+            update values with
+            """);
+
     private final Lexer lexer;
     private final Findings findings;
     private final int nesting;
@@ -156,6 +163,9 @@ public final class Classifier {
 
     private void onVerb(Token verb) {
         context = Context.QUERY;
+        if (!verb.isAnyOf(ORDINARY_VERBS)) {
+            findings.markLengthy();
+        }
         Lexer rest = lexer.fork();
         switch (verb.text()) {
             case "select", "with", "values", "table", "(", "explain" -> findings.add(Effect.QUERIES);

@@ -14,6 +14,7 @@ final class Findings {
     private final List<String> customSettings = new ArrayList<>();
     private final List<String> preparedNames = new ArrayList<>();
     private Effects effects = Effects.NONE;
+    private boolean lengthy;
     private @Nullable ErrorResponse refusal;
 
     void add(Effect... more) {
@@ -29,6 +30,10 @@ final class Findings {
         Effects before = effects;
         scan.run();
         effects = before.with(effects.within(kept));
+    }
+
+    void markLengthy() {
+        lengthy = true;
     }
 
     void addName(Token name) {
@@ -67,6 +72,6 @@ final class Findings {
     }
 
     SqlStatement toStatement(String text, ReadHint hint) {
-        return new SqlStatement(text, effects, names, customSettings, preparedNames, hint, refusal);
+        return new SqlStatement(text, effects, names, customSettings, preparedNames, hint, lengthy, refusal);
     }
 }

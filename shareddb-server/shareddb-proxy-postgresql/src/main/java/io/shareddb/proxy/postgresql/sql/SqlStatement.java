@@ -2,6 +2,7 @@ package io.shareddb.proxy.postgresql.sql;
 
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.core.ReadHint;
+import io.shareddb.proxy.core.SwitchoverHold;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param effects the effects that the text itself shows; {@link CatalogEffects} adds those of the objects it uses
  * @param customSettings the names, such as {@code app.tenant}, of the custom settings that the text assigns
  * @param preparedNames the operands of {@code PREPARE}, {@code EXECUTE} and {@code DEALLOCATE}
+ * @param lengthy whether the text contains DDL, maintenance, {@code COPY}, {@code DO} or an unknown statement
  * @param refusal the reason why the text must not run; null if it may run
  */
 public record SqlStatement(
@@ -21,26 +23,40 @@ public record SqlStatement(
         List<String> customSettings,
         List<String> preparedNames,
         ReadHint hint,
+        boolean lengthy,
         @Nullable ErrorResponse refusal) {
     /** A prepared statement or portal whose text the proxy does not have. */
     public static final SqlStatement UNKNOWN = of(Effects.of(Effect.CALLS, Effect.COMMITS, Effect.RUNS_DEFERRED));
+
+    /** The effects with which a change of the session's state can be more than a setting or a channel. */
+    private static final Effects PINNING =
+            Effects.of(Effect.LOCKS, Effect.DEFERS, Effect.CALLS, Effect.WRITES, Effect.HIDES_STATE);
 
     private static final int OVERHEAD_BYTES = 400;
     private static final int NAME_BYTES = 200;
 
     /** Returns a statement without text. */
     public static SqlStatement of(Effects effects) {
-        return new SqlStatement("", effects, new Names(), List.of(), List.of(), ReadHint.NONE, null);
+        return new SqlStatement("", effects, new Names(), List.of(), List.of(), ReadHint.NONE, false, null);
     }
 
     /** Returns a copy for a text that the engine may split into other tokens than the classifier did. */
     public SqlStatement asOpaque() {
         Effects all = effects.with(Effects.OPAQUE).with(Effects.of(Effect.COMMITS));
-        return new SqlStatement(text, all, names, customSettings, preparedNames, hint, refusal);
+        return new SqlStatement(text, all, names, customSettings, preparedNames, hint, lengthy, refusal);
     }
 
     public boolean has(Effect effect) {
         return effects.has(effect);
+    }
+
+    /** Classifies the statement for a switchover, in a session without a transaction or a recent lock. */
+    public SwitchoverHold.Kind holdKind() {
+        if (lengthy) {
+            return SwitchoverHold.Kind.LENGTHY;
+        }
+        boolean mayPin = has(Effect.CHANGES_STATE) && effects.hasAny(PINNING);
+        return mayPin || has(Effect.LEAVES_BLOCK_OPEN) ? SwitchoverHold.Kind.OPENING : SwitchoverHold.Kind.BRIEF;
     }
 
     /** Returns an estimate of this object's size on the heap. */

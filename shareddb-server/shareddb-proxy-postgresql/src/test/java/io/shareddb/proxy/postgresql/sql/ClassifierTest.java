@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.postgresql.catalog.StoredCode;
+import io.shareddb.proxy.core.SwitchoverHold;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,5 +159,27 @@ class ClassifierTest {
         assertThat(Digest.of("INSERT  INTO \"T\" /* a */ VALUES (1,-2, 'a'), ($1, $2, $$b$$);", false))
                 .isEqualTo("INSERT INTO \"T\" VALUES (?, ...)");
         assertThat(Digest.redact("ALTER USER a PASSWORD 'cut off")).isEqualTo("ALTER USER a PASSWORD ?");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            BRIEF   | (SELECT * FROM t);
+            BRIEF   | INSERT INTO t VALUES (nextval('s'))
+            BRIEF   | SET application_name = 'pool'
+            BRIEF   | SELECT set_config('TimeZone', 'UTC', false)
+            BRIEF   | BEGIN; UPDATE t SET a = 1; COMMIT
+            OPENING | BEGIN
+            OPENING | SELECT 1; BEGIN
+            OPENING | SELECT pg_advisory_lock(1)
+            OPENING | DECLARE c CURSOR WITH HOLD FOR SELECT 1
+            LENGTHY | CREATE INDEX ON t (a)
+            LENGTHY | SELECT 1; DROP TABLE t
+            LENGTHY | BEGIN; ALTER TABLE t ADD b integer
+            LENGTHY | VACUUM FULL
+            LENGTHY | COPY t FROM STDIN
+            LENGTHY | DO 'BEGIN REINDEX TABLE t; END'
+            """)
+    void statementIsClassifiedForASwitchover(SwitchoverHold.Kind expected, String sql) {
+        assertThat(classify(sql).holdKind()).isEqualTo(expected);
     }
 }
