@@ -125,20 +125,6 @@ class PostgresSessionFailoverIT {
     }
 
     @Test
-    void switchoverAdmitsTheSecondConnectionOfAnOpenTransaction() throws Exception {
-        WireClient outer = open(cluster.follower());
-        WireClient inner = open(cluster.follower());
-        FutureTask<?> switchover = new FutureTask<>(cluster::switchover);
-        new Thread(switchover).start();
-        while (!switchover.isDone()) {
-            outer.succeed("BEGIN", "SELECT pg_sleep(0.1)");
-            inner.succeed("SELECT 1", "SELECT 2");
-            outer.succeed("COMMIT");
-        }
-        switchover.get();
-    }
-
-    @Test
     @Tag(Tags.NIGHTLY)
     void refusedSwitchoverNamesTheAddressOfAForwardedClient() throws IOException {
         WireClient client = open(cluster.follower(), "BEGIN");

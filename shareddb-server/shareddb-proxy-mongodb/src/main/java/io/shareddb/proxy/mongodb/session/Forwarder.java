@@ -118,7 +118,9 @@ final class Forwarder {
 
     /** The first request of a peer restores its client's login. */
     private SwitchoverHold.Kind holdKind(Exchange exchange) {
-        return peer && !established ? SwitchoverHold.Kind.BRIEF : exchange.command().holdKind();
+        return peer && !established
+                ? SwitchoverHold.Kind.BRIEF
+                : exchange.command().holdKind();
     }
 
     /** Lets {@code exchange} pass a switchover if its kind allows that. Returns whether it can advance now. */
