@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.role.loop.HoldBackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.successor.SuccessorSelector;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *      → QUIESCING   new client work is held while running work finishes; the first attempt is short
  *          ⇅
  *        PAUSED      some work did not finish; clients continue, because it may depend on a held statement
- *      → BLOCKED     all attempts of a drain or a stop have failed; WAITING resumes when the long work has ended
+ *      → BLOCKED     a drain or a stop has failed; WAITING resumes after a back-off, once the long work has ended
  *      → CLOSED      writes are closed; the successor confirms the last commits and is elected, or WAITING resumes
  *      → GONE        the successor leads, or the transfer failed and this node must leave anyway
  * </pre>
@@ -86,6 +87,7 @@ final class Switchover {
     private final Runnable publish;
     private final LeadershipTransfer transfer;
     private final SuccessorCheck check;
+    private final HoldBackOff backOff;
 
     private Phase phase = Phase.NONE;
     private Mode mode = Mode.IF_QUIET;
@@ -98,6 +100,7 @@ final class Switchover {
     private boolean closedCleanly = true;
     private int quiesceAttempt;
     private long phaseSinceNanos;
+    private long lastBusyNanos; // The latest time in this phase at which clients may have had unfinished work.
     private @Nullable List<Clients.Work> clientWork; // The latest answer in this phase.
     private @Nullable CompletionStage<?> workPoll;
     private final ArrayDeque<NodeId> successors = new ArrayDeque<>();
@@ -112,6 +115,7 @@ final class Switchover {
         this.publish = context.publish();
         this.transfer = transfer;
         this.check = new SuccessorCheck(dependencies, executor);
+        this.backOff = new HoldBackOff(executor);
     }
 
     boolean isActive() {
@@ -213,6 +217,9 @@ final class Switchover {
      */
     void leave(boolean serves) {
         Duration patience = Duration.ofNanos(serves ? stopDeadlineNanos - executor.nanoTime() : 0);
+        if (mode != Mode.LEAVE) {
+            backOff.reset(); // A stop does not inherit the delay of a drain.
+        }
         if (isActive()) {
             mode = Mode.LEAVE;
             target = Optional.empty();
@@ -227,8 +234,14 @@ final class Switchover {
         return check.isWorthWaiting(Optional.empty()) && transfer.isRetryDue();
     }
 
+    /** Starts the switchover of a drained leader, unless a failed one has held the clients too recently. */
     void drain() {
-        begin(Optional.empty(), Mode.DRAIN, Duration.ZERO);
+        Duration delay = backOff.remaining();
+        if (delay.isZero()) {
+            begin(Optional.empty(), Mode.DRAIN, Duration.ZERO);
+        } else {
+            executor.schedule(delay, wake);
+        }
     }
 
     void cancelDrain() {
@@ -236,6 +249,9 @@ final class Switchover {
             check.cancel();
             result.completeExceptionally(new OperationException("the node was resumed"));
             enter(Phase.NONE);
+        }
+        if (!isActive()) {
+            backOff.reset();
         }
     }
 
@@ -292,6 +308,10 @@ final class Switchover {
     }
 
     private void startQuiescing() {
+        if (mustBackOff()) {
+            await(Phase.BLOCKED, "the delay after a failed attempt has passed");
+            return;
+        }
         closedCleanly = true;
         quiesceAttempt = 0;
         if (supervisor.isReady()) {
@@ -300,11 +320,22 @@ final class Switchover {
         quiesce();
     }
 
+    private boolean mustBackOff() {
+        return mode != Mode.IF_QUIET && !mayAbortWork() && !backOff.remaining().isZero();
+    }
+
     private void enter(Phase next) {
+        if (isHoldingClients()) {
+            backOff.recordHold(executor.nanoTime() - phaseSinceNanos);
+            if (next == Phase.WAITING || next == Phase.BLOCKED || next == Phase.NONE) {
+                backOff.recordFailure();
+            }
+        }
         phase = next;
         clientWork = null;
         workPoll = null;
         phaseSinceNanos = executor.nanoTime();
+        lastBusyNanos = phaseSinceNanos;
         if (next == Phase.NONE || isClosedForWrites()) {
             awaited = "";
         }
@@ -341,11 +372,24 @@ final class Switchover {
                 pollClientWork(POLL_INTERVAL);
             }
         } else if (phase == Phase.BLOCKED) {
-            if (mayAbortWork() || (isInPhaseFor(settings.switchoverWait()) && isAllWork(this::isRecent))) {
-                await(Phase.WAITING, awaited);
-            } else {
-                pollClientWork(CANDIDATE_POLL_INTERVAL);
-            }
+            advanceBlocked(writable);
+        }
+    }
+
+    /** The delay protects working clients, so it ends early if they are idle or cannot write anyway. */
+    private void advanceBlocked(boolean writable) {
+        if (!isQuiet()) {
+            lastBusyNanos = executor.nanoTime();
+        }
+        if (!writable
+                || executor.nanoTime() - lastBusyNanos
+                        >= settings.switchoverWait().toNanos()) {
+            backOff.skipDelay();
+        }
+        if (mayAbortWork() || (!mustBackOff() && isAllWork(this::isRecent))) {
+            await(Phase.WAITING, awaited);
+        } else {
+            pollClientWork(CANDIDATE_POLL_INTERVAL);
         }
     }
 
@@ -523,6 +567,9 @@ final class Switchover {
 
     /** Handles the end of this node's leadership, whether planned or not. */
     void onLeadershipLost(RoleInputs.Snapshot inputs, String reason) {
+        if (!inputs.isLeader()) {
+            backOff.reset();
+        }
         if (!isActive()) {
             return;
         }

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SwitchoverTest {
     private static final List<Work> OPEN_TRANSACTION =
             List.of(new Work("session 7 has had an open transaction", Duration.ofSeconds(40), Work.Kind.TRANSACTION));
+    private static final List<Work> RECENT_TRANSACTION =
+            List.of(new Work("session 8 has had an open transaction", Duration.ZERO, Work.Kind.TRANSACTION));
 
     private final RoleFixture node = new RoleFixture();
 
@@ -135,6 +137,65 @@ class SwitchoverTest {
         node.executor.advance(Duration.ofSeconds(6));
         assertThat(stopped).isCompleted();
         assertThat(node.log.transfers).containsExactly(RoleFixture.PEER_ID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void drainOrStopThatCannotFinishHoldsClientsEverMoreRarely(boolean stops) {
+        lead();
+        node.activity = RECENT_TRANSACTION;
+        if (stops) {
+            var unused = node.role.stop(Duration.ofMinutes(10));
+        } else {
+            node.role.drain(true);
+        }
+
+        assertThat(measureHolds(Duration.ofMinutes(1))).isBetween(Duration.ofSeconds(7), Duration.ofSeconds(15));
+        assertThat(measureHolds(Duration.ofMinutes(5))).isBetween(Duration.ofSeconds(7), Duration.ofSeconds(20));
+
+        node.activity = List.of();
+        node.executor.advance(Duration.ofSeconds(4));
+        assertThat(node.log.transfers).as("idle clients end the delay").containsExactly(RoleFixture.PEER_ID);
+    }
+
+    @Test
+    void delayDoesNotProlongAStop() {
+        lead();
+        node.activity = RECENT_TRANSACTION;
+        var stopped = node.role.stop(Duration.ofMinutes(5));
+
+        node.executor.advance(Duration.ofMinutes(5).plusSeconds(4));
+
+        assertThat(stopped).isCompleted();
+        assertThat(node.log.transfers).containsExactly(RoleFixture.PEER_ID);
+    }
+
+    @Test
+    void drainBacksOffAfterASlowTransferHasFailed() {
+        lead();
+        node.log.onTransfer = to -> {};
+        node.log.transferResult = new CompletableFuture<>();
+        node.role.drain(true);
+        node.executor.advance(Duration.ofSeconds(2));
+        node.log.transferResult.completeExceptionally(new IllegalStateException("timed out"));
+        node.executor.advance(Duration.ofMillis(10));
+        node.log.transfers.clear();
+
+        node.executor.advance(Duration.ofSeconds(5));
+        assertThat(node.log.transfers).isEmpty();
+        node.executor.advance(Duration.ofSeconds(2));
+        assertThat(node.log.transfers).isNotEmpty();
+    }
+
+    /** Lets {@code period} pass, and returns the part of it in which the node has held its clients. */
+    private Duration measureHolds(Duration period) {
+        Duration step = Duration.ofMillis(50);
+        Duration held = Duration.ZERO;
+        for (long i = 0; i < period.dividedBy(step); i++) {
+            node.executor.advance(step);
+            held = view().switching() ? held.plus(step) : held;
+        }
+        return held;
     }
 
     @Test

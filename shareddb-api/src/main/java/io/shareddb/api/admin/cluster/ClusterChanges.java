@@ -158,8 +158,8 @@ public final class ClusterChanges {
                     monitor.findNode(node.id())
                             .map(status -> status.state() + ": " + status.reason())
                             .orElse("the node is no longer a member"),
-                    "The node hands over leadership as soon as another node can lead. Resume the node to"
-                            + " cancel the drain."));
+                    "The node keeps trying to hand over leadership, at growing intervals if clients prevent it."
+                            + " Resume the node to cancel the drain."));
         }
         return Map.of("node", node.id());
     }
