@@ -59,7 +59,7 @@ public interface SettingsService {
          * @param name the purpose of the certificate
          * @param issuer the issuing authority
          * @param expires the expiry time, in ISO 8601 and UTC
-         * @param state {@code valid}, {@code expiring}, {@code expired}, or {@code spare} for an authority on which the
+         * @param state "valid", "expiring", "expired", or "spare" for an authority on which the
          *     node's own certificate does not depend
          */
         public record Certificate(String name, String issuer, String expires, String state) {}
