@@ -5,34 +5,48 @@ import io.shareddb.log.io.FolderCopy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Verifies uncompressed InnoDB pages of the default format, which end with their CRC-32C. Not thread-safe. */
+/** Verifies InnoDB pages of the default format, {@code full_crc32}, which end with their CRC-32C. Not thread-safe. */
 final class PageChecksums implements FolderCopy.Verifier {
-    private static final int PAGE_BYTES = 16 << 10;
-    private static final int CHECKSUM_OFFSET = PAGE_BYTES - Integer.BYTES;
+    private static final int TYPE_OFFSET = 24;
     private static final int FLAGS_OFFSET = 54;
-    private static final int DEFAULT_FLAGS = 0x15; // full_crc32, 16 KiB, no compression
-    private static final ByteBuffer UNUSED_PAGE = ByteBuffer.allocate(PAGE_BYTES);
+    private static final int FULL_CRC32_FLAG = 0x10;
+    private static final int SIZE_FLAGS = 0xf;
+    private static final int COMPRESSED_TYPE = 0x8000;
+    private static final int MIN_PAGE_BYTES = 4 << 10;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(64 << 10);
 
-    private boolean hasDefaultFormat;
+    private int pageBytes; // 0 in a file of another format
 
     @Override
     public boolean isIntact(Path file, long offset, ByteBuffer chunk) {
         if (offset == 0) {
-            hasDefaultFormat = file.toString().matches(".*\\.ibd|ibdata1|undo\\d+")
-                    && chunk.limit() >= PAGE_BYTES
-                    && chunk.getInt(FLAGS_OFFSET) == DEFAULT_FLAGS;
+            pageBytes = file.toString().matches(".*\\.ibd|ibdata1|undo\\d+") ? readPageBytes(chunk) : 0;
         }
-        // The doublewrite buffer holds pages of all formats.
-        if (!hasDefaultFormat || (file.endsWith("ibdata1") && offset >= 1 << 20 && offset < 3 << 20)) {
+        // The doublewrite buffer fills the second and third extent, and holds pages of all formats.
+        int extentBytes = Math.max(1 << 20, 64 * pageBytes);
+        if (pageBytes == 0 || (file.endsWith("ibdata1") && offset >= extentBytes && offset < 3L * extentBytes)) {
             return true;
         }
-        for (int i = Math.floorMod(-offset, PAGE_BYTES); i + PAGE_BYTES <= chunk.limit(); i += PAGE_BYTES) {
-            ByteBuffer page = chunk.slice(i, PAGE_BYTES);
-            int checksum = Checksums.crc32c(page.slice(0, CHECKSUM_OFFSET));
-            if (page.getInt(CHECKSUM_OFFSET) != checksum && !page.equals(UNUSED_PAGE)) {
+        for (int i = Math.floorMod(-offset, pageBytes); i + pageBytes <= chunk.limit(); i += pageBytes) {
+            if (!isIntactPage(chunk.slice(i, pageBytes))) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static int readPageBytes(ByteBuffer start) {
+        int flags = start.limit() < MIN_PAGE_BYTES ? 0 : start.getInt(FLAGS_OFFSET);
+        int bytes = 512 << (flags & SIZE_FLAGS);
+        return (flags & FULL_CRC32_FLAG) != 0 && bytes >= MIN_PAGE_BYTES && bytes <= ZEROS.capacity() ? bytes : 0;
+    }
+
+    /** The type of a {@code PAGE_COMPRESSED} page holds its length, in units of 256 bytes. */
+    private static boolean isIntactPage(ByteBuffer page) {
+        int type = Short.toUnsignedInt(page.getShort(TYPE_OFFSET));
+        int length = type < COMPRESSED_TYPE ? page.limit() : (type - COMPRESSED_TYPE) << 8;
+        int end = length - Integer.BYTES;
+        return (end > 0 && length <= page.limit() && page.getInt(end) == Checksums.crc32c(page.slice(0, end)))
+                || page.equals(ZEROS.slice(0, page.limit()));
     }
 }
