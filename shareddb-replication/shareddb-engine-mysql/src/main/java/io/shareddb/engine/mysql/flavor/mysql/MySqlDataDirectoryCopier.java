@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
     private static final Logger log = LoggerFactory.getLogger(MySqlDataDirectoryCopier.class);
     private static final int POLL_MILLIS = 200;
+    private static final String ENCRYPTION_QUERY = "SELECT 1 WHERE @@innodb_redo_log_encrypt OR"
+            + " @@innodb_undo_log_encrypt OR 'Y' IN (SELECT encryption FROM information_schema.innodb_tablespaces)";
 
     @Override
     public void check(EngineAccess access) {
@@ -49,6 +51,9 @@ final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
         if (session.row("SELECT 1 FROM information_schema.plugins WHERE plugin_name='clone' AND plugin_status='ACTIVE'")
                 .isEmpty()) {
             throw new EngineException("the engine's plugin 'clone' is not loaded");
+        }
+        if (session.row(ENCRYPTION_QUERY).isPresent()) {
+            throw new EngineException("the files are encrypted with a master key that only this engine has");
         }
         for (TableName table : Catalog.of(session).tables()) {
             if (table.isBaseTable() && !table.isTransactional()) {
