@@ -10,6 +10,7 @@ import io.shareddb.engine.mongodb.backup.ScratchMongod;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.MongoFamily;
 import io.shareddb.engine.mongodb.oplog.StoppedMember;
+import io.shareddb.engine.mongodb.process.DataOptions;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.engine.spi.EngineConfig;
@@ -76,7 +77,7 @@ public final class MongoProvider implements EngineProvider {
 
     @Override
     public WriteOrder lastReplicaWrite(EngineConfig config, Path directory) throws IOException, InterruptedException {
-        return StoppedMember.lastWrite(MongodProgram.locate(config), directory);
+        return StoppedMember.lastWrite(MongodProgram.locate(config), new DataOptions(config.options()), directory);
     }
 
     @Override
@@ -87,6 +88,11 @@ public final class MongoProvider implements EngineProvider {
     @Override
     public List<String> parseOptions(String text) {
         return ManagedMongo.parseOptions(text);
+    }
+
+    @Override
+    public List<String> requiredOptions(List<String> options) {
+        return new DataOptions(options).required();
     }
 
     @Override
@@ -124,7 +130,8 @@ public final class MongoProvider implements EngineProvider {
         @Override
         public void rebuild(EngineConfig config, Resources resources, Seed seed)
                 throws IOException, InterruptedException {
-            ScratchMongod.rebuild(program, config.memoryMegabytes(), resources.directory(), seed);
+            ScratchMongod.rebuild(
+                    program, new DataOptions(config.options()), config.memoryMegabytes(), resources.directory(), seed);
         }
 
         /** Returns false, because a replica set can start with the data of only one member. */

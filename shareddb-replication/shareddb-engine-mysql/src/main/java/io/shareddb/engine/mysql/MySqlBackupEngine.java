@@ -4,10 +4,12 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
 import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.dump.DumpWriter;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.managed.DataOptions;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
@@ -18,6 +20,7 @@ import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -82,10 +85,16 @@ record MySqlBackupEngine(EngineConfig config, Supplier<MySqlProcess> engine) imp
         if (!binaries.kind().isCompatibleWith(kind)) {
             throw new EngineException("it has " + binaries.describe());
         }
+        List<String> options = new ArrayList<>(config.options());
+        if (config.external().isPresent() && TableNameCase.LOWER.equals(kind.variant())) {
+            options.add("--" + TableNameCase.LOWER);
+        }
+        DataOptions liveOptions = new DataOptions(options);
         return new ScratchProgram(
                 binaries.scratchDemand(),
                 (parent, megabytes) -> new MySqlScratchInstance(
-                        ScratchEngine.start(binaries, config.cache(), new AdminPoolFactory(), parent, megabytes),
+                        ScratchEngine.start(
+                                binaries, config.cache(), liveOptions, new AdminPoolFactory(), parent, megabytes),
                         () -> engine.get().access()));
     }
 }

@@ -83,6 +83,11 @@ public final class PostgresProvider implements EngineProvider {
     }
 
     @Override
+    public List<String> requiredOptions(List<String> options) {
+        return ServerSettings.requiredOptions(options);
+    }
+
+    @Override
     public boolean isEnginePackage(Path file) {
         return Programs.isPackage(file.getFileName().toString());
     }

@@ -24,7 +24,7 @@ public record ServerOption(String name, Optional<String> value) {
     /**
      * Splits {@code text} into options of the form {@code --name} or {@code --name=value}.
      *
-     * @param reserved tests a name, in lower case and with dashes for underscores
+     * @param reserved tests a {@linkplain #normalName normal name}
      * @throws IllegalArgumentException for a malformed or reserved option; the message says what was expected
      */
     public static List<ServerOption> parse(String text, Predicate<String> reserved) {
@@ -32,21 +32,33 @@ public record ServerOption(String name, Optional<String> value) {
         Matcher option = OPTION.matcher(text);
         int end = 0;
         while (option.find()) {
-            String name = option.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
-            if (reserved.test(name)) {
-                throw new IllegalArgumentException("no --" + name + ", because Shared DB sets that option itself");
-            }
             Optional<String> value = IntStream.rangeClosed(2, 4)
                     .mapToObj(option::group)
                     .filter(Objects::nonNull)
                     .findFirst();
-            options.add(new ServerOption(option.group(1), value));
+            ServerOption parsed = new ServerOption(option.group(1), value);
+            if (reserved.test(parsed.normalName())) {
+                throw new IllegalArgumentException(
+                        "no --" + parsed.normalName() + ", because Shared DB sets that option itself");
+            }
+            options.add(parsed);
             end = option.end();
         }
         if (end < text.length()) {
             throw new IllegalArgumentException("options such as --name=value, separated by spaces");
         }
         return options;
+    }
+
+    /** Reverses {@link #argument}. */
+    public static ServerOption of(String argument) {
+        String[] parts = argument.substring("--".length()).split("=", 2);
+        return new ServerOption(parts[0], parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
+    }
+
+    /** Returns the name in lower case, and with dashes for underscores. */
+    public String normalName() {
+        return name.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns the option as one argument of a command. */

@@ -143,6 +143,14 @@ public interface EngineProvider {
      */
     List<String> parseOptions(String text);
 
+    /**
+     * Returns those of the parsed {@code options} without which an engine may be unable to read the data. Backups store
+     * the result, so it contains no secret and no path, and equivalent options have one spelling that never changes.
+     */
+    default List<String> requiredOptions(List<String> options) {
+        return List.of();
+    }
+
     /** Returns whether a file of the distribution is a package that is suitable for {@link EngineConfig#jar}. */
     default boolean isEnginePackage(Path file) {
         return false;

@@ -180,6 +180,7 @@ public record MongoBackups(ManagedMongo engine, ReadableHistory history) impleme
         int preferred = Math.max(Mongod.DEFAULT_CACHE_MEGABYTES, engine.home().cacheMegabytes());
         return new ScratchProgram(
                 new MemoryBudget.Demand(320, Mongod.MIN_CACHE_MEGABYTES, preferred),
-                (parent, megabytes) -> ScratchMongod.start(engine.home().program(), parent, megabytes));
+                (parent, megabytes) ->
+                        ScratchMongod.start(engine.home().program(), engine.dataOptions(), parent, megabytes));
     }
 }

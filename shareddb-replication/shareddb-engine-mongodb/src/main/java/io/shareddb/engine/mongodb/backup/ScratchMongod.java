@@ -15,6 +15,7 @@ import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
+import io.shareddb.engine.mongodb.process.DataOptions;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
@@ -55,10 +56,8 @@ public final class ScratchMongod implements ScratchInstance {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final List<String> OPTIONS = List.of(
             "--replSet=scratch",
-            "--bind_ip=127.0.0.1",
             "--oplogSize=100",
             "--setParameter=maxIndexBuildMemoryUsageMegabytes=50",
-            "--setParameter=ttlMonitorEnabled=false",
             "--setParameter=minSnapshotHistoryWindowInSeconds=5",
             "--setParameter=diagnosticDataCollectionEnabled=false");
 
@@ -72,18 +71,18 @@ public final class ScratchMongod implements ScratchInstance {
         this.loader = new Loader(storage);
     }
 
-    static ScratchMongod start(MongodProgram program, Path parent, int cacheMegabytes)
+    static ScratchMongod start(MongodProgram program, DataOptions options, Path parent, int cacheMegabytes)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(parent.toAbsolutePath().normalize(), "engine-");
-        return startIn(program, directory, cacheMegabytes);
+        return startIn(program, options, directory, cacheMegabytes);
     }
 
-    private static ScratchMongod startIn(MongodProgram program, Path directory, int cacheMegabytes)
+    private static ScratchMongod startIn(MongodProgram program, DataOptions options, Path directory, int cacheMegabytes)
             throws IOException, InterruptedException {
         KeyFile keys = KeyFile.derive(List.of(UUID.randomUUID().toString()));
         Mongod.Home home = new Mongod.Home(program, directory, EngineResources.freePort(), keys, cacheMegabytes);
         Files.createDirectory(home.data());
-        ScratchMongod scratch = new ScratchMongod(new Mongod(home, home.directory(), OPTIONS));
+        ScratchMongod scratch = new ScratchMongod(Mongod.temporary(home, options, OPTIONS));
         try {
             scratch.initiate();
             return scratch;
@@ -98,9 +97,14 @@ public final class ScratchMongod implements ScratchInstance {
      *
      * @see <a href="https://www.mongodb.com/docs/manual/tutorial/restore-replica-set-from-backup/">Restore a set</a>
      */
-    public static void rebuild(MongodProgram program, int cacheMegabytes, Path directory, EngineInstallation.Seed seed)
+    public static void rebuild(
+            MongodProgram program,
+            DataOptions options,
+            int cacheMegabytes,
+            Path directory,
+            EngineInstallation.Seed seed)
             throws IOException, InterruptedException {
-        ScratchMongod scratch = startIn(program, directory, cacheMegabytes);
+        ScratchMongod scratch = startIn(program, options, directory, cacheMegabytes);
         Mongod.Home home = scratch.server.home();
         try {
             var unused = scratch.load(seed.backup(), true, "", seed.taskContext());
@@ -114,7 +118,7 @@ public final class ScratchMongod implements ScratchInstance {
         } finally {
             scratch.server.kill();
         }
-        Mongod standalone = Mongod.standalone(home);
+        Mongod standalone = Mongod.temporary(home, options, List.of());
         try {
             standalone.awaitReady();
             var unused = Storage.call(

@@ -15,6 +15,7 @@ import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.managed.SocketDirectory;
 import io.shareddb.engine.mongodb.oplog.MongoFamily;
+import io.shareddb.engine.mongodb.process.DataOptions;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
@@ -91,6 +92,10 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         return ServerOption.parse(text, RESERVED_OPTIONS.asMatchPredicate()).stream()
                 .map(ServerOption::argument)
                 .toList();
+    }
+
+    public DataOptions dataOptions() {
+        return new DataOptions(configuredOptions);
     }
 
     public Mongod.Home home() {

@@ -6,6 +6,7 @@ import com.mongodb.MongoException;
 import com.mongodb.client.MongoDatabase;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineResources;
+import io.shareddb.engine.mongodb.process.DataOptions;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
@@ -28,12 +29,13 @@ public final class StoppedMember {
     private StoppedMember() {}
 
     /** Implements {@link io.shareddb.engine.spi.EngineProvider#lastReplicaWrite}. */
-    public static WriteOrder lastWrite(MongodProgram program, Path directory) throws IOException, InterruptedException {
+    public static WriteOrder lastWrite(MongodProgram program, DataOptions options, Path directory)
+            throws IOException, InterruptedException {
         KeyFile keys = KeyFile.derive(List.of(UUID.randomUUID().toString()));
         Mongod.Home home =
                 new Mongod.Home(program, directory, EngineResources.freePort(), keys, Mongod.MIN_CACHE_MEGABYTES);
         Mongod.killOrphans(home.data());
-        Mongod server = Mongod.standalone(home);
+        Mongod server = Mongod.temporary(home, options, List.of());
         try {
             server.awaitReady();
             return lastWrite(server.client().getDatabase("local"));

@@ -89,10 +89,16 @@ public final class Mongod {
         this.client = connect(home);
     }
 
-    /** Starts a server that ignores its replica set and expires no documents, without waiting for it. */
-    public static Mongod standalone(Home home) throws IOException {
-        return new Mongod(
-                home, home.directory(), List.of("--bind_ip=127.0.0.1", "--setParameter=ttlMonitorEnabled=false"));
+    /**
+     * Starts a server that listens on loopback and expires no documents, without waiting for it.
+     *
+     * @param ownOptions further options; without {@code --replSet}, the server ignores the replica set of its data
+     */
+    public static Mongod temporary(Home home, DataOptions liveOptions, List<String> ownOptions) throws IOException {
+        List<String> options = new ArrayList<>(liveOptions.inherited());
+        options.addAll(List.of("--bind_ip=127.0.0.1", "--setParameter=ttlMonitorEnabled=false"));
+        options.addAll(ownOptions);
+        return new Mongod(home, home.directory(), options);
     }
 
     private static MongoClient connect(Home home) {

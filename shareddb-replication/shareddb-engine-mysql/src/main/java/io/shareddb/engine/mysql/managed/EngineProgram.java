@@ -34,7 +34,7 @@ interface EngineProgram {
      * Creates the system tables in the empty directory {@code data}, without a test database and without accounts that
      * can log in remotely.
      *
-     * @param options the options that MySQL fixes for the life of the data
+     * @param options the options that are fixed for the life of the data
      */
     void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options) throws IOException;
 

@@ -3,7 +3,6 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
-import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.FileIdentity;
 import io.shareddb.log.io.Folders;
@@ -15,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The data directory of an engine. It is copied from a template, which is created in the cache once per engine version.
- * Both directories are created atomically. Not thread-safe.
+ * The data directory of an engine. It is copied from a template, which is created in the cache once per engine version
+ * and set of fixed options. Both directories are created atomically. Not thread-safe.
  */
 final class ManagedData {
     /** The marker file that exists once the first start has created the accounts. */
@@ -43,9 +42,10 @@ final class ManagedData {
     /**
      * Creates the directory if it is missing or empty, and validates it otherwise.
      *
+     * @param options the {@linkplain DataOptions#fixed options that are fixed} for the life of the data
      * @return true if the directory was created
      */
-    boolean createIfMissing() throws IOException {
+    boolean createIfMissing(List<String> options) throws IOException {
         if (Files.isDirectory(path) && isEmpty()) {
             Files.delete(path);
         }
@@ -54,8 +54,8 @@ final class ManagedData {
             return false;
         }
         String name = binaries.product() == EngineBinaries.Product.MARIADB ? "data-" : "data-mysql-";
-        List<String> options = TableNameCase.options(path.resolveSibling(""));
-        Path template = cache.resolve(name + binaries.version() + (options.isEmpty() ? "" : "-lower-case"));
+        String variant = String.join("", options).replaceAll("[\\W_]+", "-");
+        Path template = cache.resolve(name + binaries.version() + variant);
         Folders.buildOnce(template, folder -> {
             Path data = Files.createDirectory(folder.resolve("data"));
             program.initialize(binaries, data, folder, options);

@@ -137,8 +137,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         long startNanos = System.nanoTime();
         acquireDirectory();
         EngineResources.requireFreePort(config.port());
-        boolean initialized =
-                EngineFiles.call("cannot initialize the engine's data in " + data.path(), data::createIfMissing);
+        List<String> fixedOptions = new DataOptions(EngineOptions.localOptions(config)).fixed();
+        boolean initialized = EngineFiles.call(
+                "cannot initialize the engine's data in " + data.path(), () -> data.createIfMissing(fixedOptions));
         boolean needsAccounts = !data.hasAccounts();
         boolean crashed = powerLoss.wasInterrupted();
         distrustReason = EngineFiles.call("cannot examine " + data.path(), powerLoss::beforeStart);

@@ -53,11 +53,10 @@ public record ManagedEngineConfig(
                 directory, cache, binaries, port, clients, connections, 128, Duration.ofSeconds(60), List.of());
     }
 
-    /** Returns the configuration of a second engine with the same options, on a free port. */
+    /** Returns the configuration of a second engine on a free port, without options. */
     public ManagedEngineConfig temporaryIn(Path otherDirectory, int megabytes) throws IOException {
         return of(otherDirectory, cache, binaries, EngineResources.freePort(), clients, connections)
-                .withBufferPoolMegabytes(megabytes)
-                .withOptions(options);
+                .withBufferPoolMegabytes(megabytes);
     }
 
     public ManagedEngineConfig withBufferPoolMegabytes(int megabytes) {

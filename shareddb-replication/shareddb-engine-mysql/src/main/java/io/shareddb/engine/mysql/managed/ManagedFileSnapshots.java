@@ -150,7 +150,11 @@ final class ManagedFileSnapshots implements FileSnapshots {
                     1,
                     1,
                     TimeUnit.SECONDS);
-            return SnapshotFiles.recover(outgoing, reached, config.temporaryIn(recovery, reserved.cache()));
+            List<String> options = new DataOptions(config.options()).forScratchEngine(config.binaries(), recovery);
+            return SnapshotFiles.recover(
+                    outgoing,
+                    reached,
+                    config.temporaryIn(recovery, reserved.cache()).withOptions(options));
         } finally {
             timer.shutdown();
             timer.awaitTermination(1, TimeUnit.DAYS); // The writer is not thread-safe.

@@ -63,7 +63,7 @@ final class MariaDbProgram implements EngineProgram {
     @Override
     public void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options)
             throws IOException {
-        SystemTables.create(binaries, data, workDirectory);
+        SystemTables.create(binaries, data, workDirectory, options);
         recordVersion(data, binaries.version());
     }
 

@@ -81,7 +81,7 @@ public final class SnapshotFiles {
      * Lets an engine recover a copy of the data directory, and returns the position of that copy.
      *
      * @param reached the position that the copier has returned
-     * @param config the configuration of a temporary engine, in a directory that does not exist yet
+     * @param config the configuration of a temporary engine, in a directory without data
      */
     static EnginePosition recover(Path copy, EnginePosition reached, ManagedEngineConfig config)
             throws IOException, InterruptedException {

@@ -32,7 +32,8 @@ final class SystemTables {
     /**
      * Initializes {@code data}, which must exist and be empty. Leaves {@code bootstrap.log} in {@code workDirectory}.
      */
-    static void create(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
+    static void create(EngineBinaries binaries, Path data, Path workDirectory, List<String> options)
+            throws IOException {
         Path sql = workDirectory.resolve("bootstrap.sql");
         try (BufferedWriter out = Files.newBufferedWriter(sql, StandardCharsets.ISO_8859_1)) {
             writeSql(binaries, out);
@@ -51,6 +52,7 @@ final class SystemTables {
                 "--innodb-buffer-pool-size=32M",
                 "--innodb-log-file-size=16M",
                 "--innodb-flush-log-at-trx-commit=0"));
+        command.addAll(options);
         EngineOptions.allowRootIfNeeded(command);
         run(command, sql, workDirectory.resolve("bootstrap.log"));
         Files.delete(sql);

@@ -34,8 +34,13 @@ public final class UserOptions {
                 .toList();
     }
 
+    /** Removes prefixes such as {@code loose-} and {@code skip-} from a normal name. */
+    static String baseName(String name) {
+        return MODIFIER.matcher(name).replaceFirst("");
+    }
+
     private static boolean isReserved(String name) {
-        String baseName = MODIFIER.matcher(name).replaceFirst("");
+        String baseName = baseName(name);
         // MariaDB accepts any unambiguous prefix of an option.
         return RESERVED_GROUPS.matcher(baseName).matches()
                 || RESERVED.stream().anyMatch(reserved -> reserved.startsWith(baseName));

@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.managed.DataOptions;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
@@ -58,15 +59,17 @@ public final class ScratchEngine implements AutoCloseable {
 
     private final Path directory;
     private final ManagedEngineConfig config;
+    private final List<String> inheritedOptions;
     private final ManagedEngine engine;
     private final WithheldRows withheldRows;
     private final BorrowedTables borrowedTables = new BorrowedTables();
     private final Set<Account> definers = ConcurrentHashMap.newKeySet();
     private final Set<Account> readers = ConcurrentHashMap.newKeySet(); // Neither trusted nor confined.
 
-    private ScratchEngine(ManagedEngineConfig config) {
+    private ScratchEngine(ManagedEngineConfig config, List<String> inheritedOptions) {
         this.directory = config.directory();
         this.config = config;
+        this.inheritedOptions = inheritedOptions;
         this.engine = new ManagedEngine(config);
         this.withheldRows = new WithheldRows(directory);
     }
@@ -75,18 +78,27 @@ public final class ScratchEngine implements AutoCloseable {
      * Starts an empty, writable engine in a new subdirectory of {@code parent}.
      *
      * @param cache the directory that holds the template of an empty data directory
+     * @param liveOptions the options of the cluster's engine
      */
     public static ScratchEngine start(
-            EngineBinaries binaries, Path cache, DataSourceFactory connections, Path parent, int bufferPoolMegabytes)
+            EngineBinaries binaries,
+            Path cache,
+            DataOptions liveOptions,
+            DataSourceFactory connections,
+            Path parent,
+            int bufferPoolMegabytes)
             throws IOException, InterruptedException {
         Path directory = Files.createDirectories(parent.resolve(randomHex().substring(0, 8)));
-        List<String> options = new ArrayList<>(OPTIONS);
+        List<String> inherited = liveOptions.forScratchEngine(binaries, directory);
+        List<String> options = new ArrayList<>(inherited);
+        options.addAll(OPTIONS);
         options.add("--secure-file-priv=" + Files.createDirectory(directory.resolve("files")));
         Credentials unused = new Credentials("unused", randomHex());
         ScratchEngine scratch = new ScratchEngine(
                 ManagedEngineConfig.of(directory, cache, binaries, EngineResources.freePort(), unused, connections)
                         .withBufferPoolMegabytes(bufferPoolMegabytes)
-                        .withOptions(options));
+                        .withOptions(options),
+                inherited);
         try {
             scratch.engine.start();
             scratch.execute("SET GLOBAL read_only=0", "DROP USER unused");
@@ -104,7 +116,7 @@ public final class ScratchEngine implements AutoCloseable {
         try {
             // Loading rows needs the options of a cluster's engine.
             ManagedEngineConfig loader =
-                    config.temporaryIn(staging, config.bufferPoolMegabytes()).withOptions(List.of());
+                    config.temporaryIn(staging, config.bufferPoolMegabytes()).withOptions(inheritedOptions);
             SnapshotFiles.extract(loader, snapshot, taskContext);
             engine.replaceData(staging.resolve("data"));
         } finally {

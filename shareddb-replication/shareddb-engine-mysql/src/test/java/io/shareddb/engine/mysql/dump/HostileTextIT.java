@@ -16,6 +16,7 @@ import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.ApiAccount;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.managed.DataOptions;
 import io.shareddb.engine.mysql.query.MySqlDialect;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
@@ -248,7 +249,12 @@ class HostileTextIT {
         }
         TaskContext task = new TaskContext(directory, phase -> {});
         try (ScratchEngine scratch = ScratchEngine.start(
-                        EngineUnderTest.binaries(), EngineUnderTest.CACHE, new TestConnections(), directory, 32);
+                        EngineUnderTest.binaries(),
+                        EngineUnderTest.CACHE,
+                        new DataOptions(List.of()),
+                        new TestConnections(),
+                        directory,
+                        32);
                 BulkConnection copy = BulkConnection.open(scratch.access())) {
             MySqlScratchInstance instance = new MySqlScratchInstance(scratch, () -> access);
             assertThat(instance.load(new ByteArrayInputStream(backUp()), true, "", task))

@@ -9,6 +9,7 @@ import io.shareddb.engine.mysql.managed.EngineBinaries.Product;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,13 +20,12 @@ class ManagedDataTest {
     @Test
     void emptyDirectoryIsInitializedOnlyOnce() throws IOException {
         create("cache/data-11.4.5/data", "ibdata1", "mysql/db.MAD");
-        create("cache/data-11.4.5-lower-case/data", "ibdata1", "mysql/db.MAD"); // for macOS
         Path path = Files.createDirectory(directory.resolve("data"));
         ManagedData data = data(Product.MARIADB, "11.4.5");
 
-        assertThat(data.createIfMissing()).isTrue();
+        assertThat(data.createIfMissing(List.of())).isTrue();
         Files.writeString(path.resolve("ibdata1"), "rows");
-        assertThat(data.createIfMissing()).isFalse();
+        assertThat(data.createIfMissing(List.of())).isFalse();
 
         assertThat(path.resolve("ibdata1")).hasContent("rows");
     }
@@ -55,7 +55,7 @@ class ManagedDataTest {
         data(Product.MYSQL, "8.0.40").markStarted();
 
         assertRefusedWithoutReseed(data(Product.MYSQL, "9.7.0"), "upgrade all nodes to 8.4 first");
-        assertThat(data(Product.MYSQL, "8.4.3").createIfMissing()).isFalse();
+        assertThat(data(Product.MYSQL, "8.4.3").createIfMissing(List.of())).isFalse();
     }
 
     @Test
@@ -66,7 +66,7 @@ class ManagedDataTest {
 
         assertRefusedWithoutReseed(newer, "did not shut down cleanly");
         assertThat(newer.beginUpgrade()).isTrue();
-        assertThat(newer.createIfMissing()).isFalse();
+        assertThat(newer.createIfMissing(List.of())).isFalse();
     }
 
     @Test
@@ -86,7 +86,7 @@ class ManagedDataTest {
 
     /** The type matters, because a node replaces its data after a {@code BrokenEngineException}. */
     private static void assertRefusedWithoutReseed(ManagedData data, String reason) {
-        assertThatThrownBy(data::createIfMissing)
+        assertThatThrownBy(() -> data.createIfMissing(List.of()))
                 .isExactlyInstanceOf(EngineException.class)
                 .hasMessageContaining(reason);
     }

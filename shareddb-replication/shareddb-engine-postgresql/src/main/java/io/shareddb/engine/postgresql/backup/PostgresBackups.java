@@ -6,6 +6,7 @@ import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.postgresql.managed.ManagedPostgres;
+import io.shareddb.engine.postgresql.process.AllowedExtensions;
 import io.shareddb.engine.postgresql.process.Programs;
 import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.wal.WalPosition;
@@ -41,7 +42,8 @@ public record PostgresBackups(EngineConfig config, Programs programs, Supplier<E
         // A restore runs two servers, so each gets half of the memory.
         return new ScratchProgram(new MemoryBudget.Demand(96, 32, 128), (parent, megabytes) -> {
             ServerSettings settings = ServerSettings.of(config).with("shared_buffers", megabytes / 2 + "MB");
-            return new ScratchServer(programs, settings, parent);
+            AllowedExtensions extensions = AllowedExtensions.prepare(programs, settings, config.cache());
+            return new ScratchServer(extensions.programs(), extensions.settings(), parent);
         });
     }
 }

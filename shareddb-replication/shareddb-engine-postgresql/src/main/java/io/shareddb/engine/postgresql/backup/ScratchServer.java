@@ -88,12 +88,7 @@ public final class ScratchServer implements ScratchInstance {
     ScratchServer(Programs programs, ServerSettings configured, Path parent) throws IOException {
         this.home = new ServerHome(programs, Files.createTempDirectory(parent, "engine-"));
         this.wal = new WalDirectory(home.data());
-        this.settings = configured
-                .withoutSubscriptions()
-                .with("fsync", "off")
-                .with("hot_standby", "off")
-                .with("wal_keep_size", "0")
-                .with("restore_command", "false"); // All WAL is in place before the start.
+        this.settings = configured.forScratchServer();
         home.createSockets();
     }
 

@@ -4,10 +4,10 @@ import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.spi.EngineConfig;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +26,18 @@ public record ServerSettings(Map<String, String> values) {
             + "|wal-log-hints|wal-(sender|receiver|retrieve)-.*|primary-.*|hot-standby.*"
             + "|recovery-(?!prefetch|init).*|restore-command|archive-.*|restart-after-crash|max-wal-senders"
             + "|max-replication-slots|superuser-reserved-connections|password-encryption");
+
+    /** The settings that direct a server's output or size its memory, for which a scratch server uses the defaults. */
+    private static final Pattern NOT_INHERITED = Pattern.compile("logging_collector|log_(destination|directory)"
+            + "|pgaudit\\.log_directory|(maintenance|autovacuum|logical_decoding)_work_mem|min_dynamic_shared_memory"
+            + "|(?!shared_).*_buffers");
+
+    /** The preloaded libraries that only observe or tune a server, so that no data depends on them. */
+    private static final Pattern OPTIONAL_LIBRARIES = Pattern.compile("|auto_explain|auth_delay|passwordcheck|pgaudit"
+            + "|pg_(stat_.*|prewarm|qualstats|wait_sampling|hint_plan)");
+
+    private static final String PRELOAD = "shared_preload_libraries";
+    private static final String WORKERS = "max_worker_processes";
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("max_connections", "300"),
@@ -85,13 +97,30 @@ public record ServerSettings(Map<String, String> values) {
     public static ServerSettings of(EngineConfig config) {
         Map<String, String> values = new HashMap<>(DEFAULTS);
         values.put("shared_buffers", config.memoryMegabytes() + "MB");
-        for (String option : config.options()) {
-            int equals = option.indexOf('=');
-            values.put(
-                    option.substring(2, equals).toLowerCase(Locale.ROOT).replace('-', '_'),
-                    option.substring(equals + 1));
-        }
+        values.putAll(byName(config.options()));
         return new ServerSettings(values);
+    }
+
+    private static Map<String, String> byName(List<String> options) {
+        Map<String, String> values = new HashMap<>();
+        options.stream()
+                .map(ServerOption::of)
+                .forEach(option -> values.put(
+                        option.normalName().replace('-', '_'), option.value().orElse("")));
+        return values;
+    }
+
+    /**
+     * Implements {@link io.shareddb.engine.spi.EngineProvider#requiredOptions}, with one entry for each library. The
+     * limits that recovery needs are in the backup's control file and in the WAL.
+     */
+    public static List<String> requiredOptions(List<String> options) {
+        return Stream.of(byName(options).getOrDefault(PRELOAD, "").split(",", -1))
+                .map(library -> library.replace("\"", "").strip().replaceAll("^.*/|\\.so$", ""))
+                .filter(library -> !OPTIONAL_LIBRARIES.matcher(library).matches())
+                .map(library -> "--" + PRELOAD + "=" + library)
+                .sorted()
+                .toList();
     }
 
     public ServerSettings with(String name, String value) {
@@ -110,10 +139,30 @@ public record ServerSettings(Map<String, String> values) {
         return with("max_logical_replication_workers", "0");
     }
 
+    /**
+     * Returns a copy for a server beside the live one. That server loads the same libraries, but starts none of their
+     * background workers. A scheduler such as pg_cron would change the earlier state, or connect to the live server.
+     */
+    public ServerSettings forScratchServer() {
+        Map<String, String> inherited = new HashMap<>(values);
+        inherited.keySet().removeIf(NOT_INHERITED.asMatchPredicate());
+        return new ServerSettings(inherited)
+                .withoutSubscriptions()
+                .with(WORKERS, "0")
+                .with("huge_pages", "off") // The machine has reserved them for the live server.
+                .with("fsync", "off")
+                .with("hot_standby", "off")
+                .with("wal_keep_size", "0")
+                .with("restore_command", "false"); // All WAL is in place before the start.
+    }
+
     /** Raises each limit to that of the last primary, because a hot standby does not start with a lower one. */
     ServerSettings atLeast(Map<String, Integer> limits) {
         Map<String, String> raised = new HashMap<>(values);
         limits.forEach((name, limit) -> {
+            if (name.equals(WORKERS) && "off".equals(values.get("hot_standby"))) {
+                return; // Recovery itself needs no workers.
+            }
             String own = values.getOrDefault(name, "0");
             if (own.matches("\\d{1,9}") && Integer.parseInt(own) < limit) {
                 raised.put(name, limit.toString());
