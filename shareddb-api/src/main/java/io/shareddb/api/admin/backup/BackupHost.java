@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -58,6 +59,11 @@ public interface BackupHost {
     /** Returns the product and version of the node's engine, if they are known. */
     default Optional<EngineKind> engineKind() {
         return Optional.empty();
+    }
+
+    /** Returns the {@linkplain io.shareddb.engine.spi.EngineProvider#requiredOptions options} that the data needs. */
+    default List<String> requiredOptions() {
+        return List.of();
     }
 
     BackupEngine backupEngine();

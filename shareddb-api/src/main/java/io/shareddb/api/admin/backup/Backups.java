@@ -154,6 +154,7 @@ public final class Backups {
                     host.history().committed().mark().text(),
                     host.settings().codec().keyId(cluster),
                     info.variant(),
+                    host.requiredOptions(),
                     dump.differences());
             if (!dump.differences().isEmpty()) {
                 String detail = String.join("\n", dump.differences());

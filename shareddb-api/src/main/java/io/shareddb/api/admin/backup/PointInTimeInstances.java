@@ -8,6 +8,7 @@ import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.managed.MemoryBudget;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,6 +82,11 @@ final class PointInTimeInstances implements AutoCloseable {
         if (!point.canBeBuilt()) {
             throw RestorePointResolver.notCovered("no backup and transaction history cover " + point.label());
         }
+        Optional<Backup> backup = point.base().map(StoredBackup::backup);
+        Optional<String> missingOptions = backup.flatMap(base -> base.findMissingOptions(host.requiredOptions()));
+        if (missingOptions.isPresent() && backup.orElseThrow().holdsFiles()) {
+            throw new IOException(missingOptions.get());
+        }
         job.taskContext().report("Starting a scratch engine");
         ScratchInstance engine = start(job.taskContext().directory());
         try {
@@ -93,6 +99,10 @@ final class PointInTimeInstances implements AutoCloseable {
             return point.replay().isPresent() ? replay(point, instance, job) : instance;
         } catch (IOException | RuntimeException e) {
             stop(engine);
+            if (missingOptions.isPresent() && !Thread.currentThread().isInterrupted()) {
+                // This is no DumpException, because the file may be intact.
+                throw new IOException(FailureText.of(e) + "; " + missingOptions.get(), e);
+            }
             throw e;
         }
     }

@@ -76,7 +76,7 @@ class BackupScheduleTest {
                 Backup.Kind.scheduled,
                 at.toString(),
                 String.valueOf(seq),
-                new Backup.Source("c1", "MariaDB 11.4.5", "", "1-0", "plain", null, List.of()),
+                new Backup.Source("c1", "MariaDB 11.4.5", "", "1-0", "plain", null, List.of(), List.of()),
                 "",
                 id + ".sql",
                 100,

@@ -156,7 +156,7 @@ class BackupSchedulerTest {
                 kind,
                 at.toString(),
                 "1",
-                new Backup.Source(cluster, "MariaDB 11.4.5", "0-1-1", "1-0", "plain", null, List.of()),
+                new Backup.Source(cluster, "MariaDB 11.4.5", "0-1-1", "1-0", "plain", null, List.of(), List.of()),
                 "",
                 id + format + ".gpg",
                 4,

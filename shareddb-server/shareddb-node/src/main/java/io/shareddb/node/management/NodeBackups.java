@@ -20,6 +20,7 @@ import io.shareddb.proxy.AdminClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Gives backups and restores access to their node. Thread-safe. */
@@ -120,6 +121,11 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     @Override
     public Optional<EngineKind> engineKind() {
         return node.member().get().flatMap(ClusterMember::engineKind);
+    }
+
+    @Override
+    public List<String> requiredOptions() {
+        return node.config().requiredOptions();
     }
 
     @Override

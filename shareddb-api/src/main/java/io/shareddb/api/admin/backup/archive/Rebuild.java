@@ -140,6 +140,10 @@ public final class Rebuild {
     private boolean attempt(Installer installer) throws IOException, InterruptedException {
         Plan plan = retrying(this::plan);
         Backup backup = plan.backup();
+        Optional<String> missingOptions = source.findMissingOptions(backup);
+        if (missingOptions.isPresent() && backup.holdsFiles()) { // The first check saw only the newest backup.
+            return exclude(excluded.backups(), backup.id(), missingOptions.get());
+        }
         deleteBackupsExcept(backup);
         Path index = directory.resolve("index");
         Folders.delete(index);
@@ -162,7 +166,8 @@ public final class Rebuild {
                 return exclude(
                         excluded.backups(),
                         backup.id(),
-                        "the attempt with " + backup.id() + " failed: " + FailureText.of(e));
+                        "the attempt with " + backup.id() + " failed: " + FailureText.of(e)
+                                + missingOptions.map(missing -> "; " + missing).orElse(""));
             }
         }
     }

@@ -55,6 +55,7 @@ public final class RebuildSource {
     private final ArchiveStore store;
     private final TargetStore target;
     private final List<? extends PositionCodec> families;
+    private final List<String> nodeOptions;
     private final Duration retryDelay;
 
     /** The objects that a rebuild could not use, each with the reason. The keys of {@code backups} are their IDs. */
@@ -138,15 +139,31 @@ public final class RebuildSource {
         }
     }
 
-    public RebuildSource(ObjectStore objects, BackupCodec codec, List<? extends PositionCodec> families) {
-        this(objects, codec, families, RETRY_DELAY);
+    /**
+     * Creates a source without reading it.
+     *
+     * @param nodeOptions this node's {@linkplain io.shareddb.engine.spi.EngineProvider#requiredOptions options}
+     */
+    public RebuildSource(
+            ObjectStore objects, BackupCodec codec, List<? extends PositionCodec> families, List<String> nodeOptions) {
+        this(objects, codec, families, nodeOptions, RETRY_DELAY);
     }
 
-    RebuildSource(ObjectStore objects, BackupCodec codec, List<? extends PositionCodec> families, Duration retryDelay) {
+    RebuildSource(
+            ObjectStore objects,
+            BackupCodec codec,
+            List<? extends PositionCodec> families,
+            List<String> nodeOptions,
+            Duration retryDelay) {
         this.store = new ArchiveStore(objects, codec);
         this.target = store.target();
         this.families = families;
+        this.nodeOptions = List.copyOf(nodeOptions);
         this.retryDelay = retryDelay;
+    }
+
+    Optional<String> findMissingOptions(Backup backup) {
+        return backup.findMissingOptions(nodeOptions);
     }
 
     /** Returns the name of the engine family in the archived log. Waits and fails as {@link #resolve} does. */
@@ -172,7 +189,10 @@ public final class RebuildSource {
                         throw new RebuildException("the backups come from " + writer + ", but this node has "
                                 + engine.get().describe() + ". Set ENGINE_BINARY to the same series");
                     }
-                    engine.flatMap(kind -> base.findVariantProblem(kind.variant()))
+                    Optional<String> mismatch = engine.flatMap(kind -> base.findVariantProblem(kind.variant()));
+                    findMissingOptions(base)
+                            .filter(missing -> engine.isPresent() && (base.holdsFiles() || mismatch.isPresent()))
+                            .or(() -> mismatch)
                             .ifPresent(problem -> {
                                 throw new RebuildException(problem);
                             });

@@ -65,6 +65,7 @@ public record Backup(
      * @param mark the {@link LogMark} of the donor at the end of the backup; only a log with this mark may continue it
      * @param key the {@linkplain BackupCodec#keyId ID of the key} that encrypted the file
      * @param variant the engine's {@linkplain EngineKind#variant variant}, or null if it is unknown
+     * @param options the engine's {@linkplain io.shareddb.engine.spi.EngineProvider#requiredOptions required options}
      * @param differences a description of each object that the backup does not reproduce exactly
      */
     public record Source(
@@ -74,10 +75,13 @@ public record Backup(
             String mark,
             String key,
             @Nullable String variant,
+            List<String> options,
             List<String> differences) {
         public Source {
             mark = LogMark.parse(mark).text();
-            differences = differences == null ? List.of() : List.copyOf(differences); // Older manifests lack them.
+            // Older manifests lack these lists.
+            options = options == null ? List.of() : List.copyOf(options);
+            differences = differences == null ? List.of() : List.copyOf(differences);
         }
     }
 
@@ -156,6 +160,27 @@ public record Backup(
                 .filter(written -> variant != null && !written.equals(variant) && !file.startsWith(id + ".sql"))
                 .map(written -> id + " has the files of an engine with " + written + ", but this node has " + variant
                         + ". Use the same platform, or move the data with a dump");
+    }
+
+    /** Names the options of this backup that are not among a node's required options, if there are any. */
+    public Optional<String> findMissingOptions(List<String> nodeOptions) {
+        List<String> missing = source == null
+                ? List.of()
+                : source.options().stream()
+                        .filter(option -> !nodeOptions.contains(option))
+                        .toList();
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(id + " comes from an engine with options that this node's ENGINE_OPTIONS lack: "
+                        + String.join(" ", missing));
+    }
+
+    /**
+     * Returns whether this backup holds an engine's data files. An engine may start on them without their options, and
+     * notice only later that it cannot read a table. Rows, in contrast, either load or fail at once.
+     */
+    public boolean holdsFiles() {
+        return file.startsWith(id + ".files") || file.startsWith(id + ".tar");
     }
 
     /** Returns whether a rebuild can start from this backup. An SQL dump lacks the exact accounts and settings. */

@@ -147,6 +147,7 @@ components:
             mark: {type: string, description: The index and digest of the log that may continue the backup.}
             key: {type: string, description: "The ID of the key that encrypted the file, or plain."}
             variant: {type: [string, "null"], description: The platform or setting on which the files depend.}
+            options: {type: array, items: {type: string}, description: The engine options that the data needs.}
             differences: {type: array, items: {type: string}, description: The objects that are not copied exactly.}
         database: {type: string, description: The default database of an uploaded dump.}
         file: {type: string, description: Ends with .gpg if the backup is encrypted.}

@@ -190,7 +190,7 @@ class ArchiveHazardsTest {
     }
 
     private RebuildPoint resolve(String at) {
-        return new RebuildSource(target.store.target().objects(), node.codec, List.of(new FakeCodec()))
+        return new RebuildSource(target.store.target().objects(), node.codec, List.of(new FakeCodec()), List.of())
                 .resolve(RequestedState.parse(at).orElseThrow(), Optional.empty(), reason -> {});
     }
 }

@@ -349,7 +349,7 @@ final class ArchiveSimulation implements AutoCloseable {
                 throw new IOException("the request failed");
             }
         });
-        RebuildSource source = new RebuildSource(store, key, List.of(new FakeCodec()), Duration.ZERO);
+        RebuildSource source = new RebuildSource(store, key, List.of(new FakeCodec()), List.of(), Duration.ZERO);
         StringBuilder data = new StringBuilder();
         try {
             new Rebuild(source, source.resolve(at, Optional.empty(), reason -> {}), newDirectory(), progress -> {})

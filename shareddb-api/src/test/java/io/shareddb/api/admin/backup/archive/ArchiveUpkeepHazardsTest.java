@@ -140,7 +140,7 @@ class ArchiveUpkeepHazardsTest {
     }
 
     private long resolve(String at) {
-        return new RebuildSource(target.store.target().objects(), node.codec, List.of(new FakeCodec()))
+        return new RebuildSource(target.store.target().objects(), node.codec, List.of(new FakeCodec()), List.of())
                 .resolve(RequestedState.parse(at).orElseThrow(), Optional.empty(), reason -> {})
                 .seq();
     }

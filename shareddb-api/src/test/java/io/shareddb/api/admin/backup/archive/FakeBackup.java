@@ -39,6 +39,7 @@ record FakeBackup(Backup manifest, ByteArrayOutputStream file) {
                 node.history().committed().mark().text(),
                 codec.keyId(cluster),
                 "lower_case_table_names=0",
+                List.of(),
                 List.of());
         return new FakeBackup(
                 new Backup(

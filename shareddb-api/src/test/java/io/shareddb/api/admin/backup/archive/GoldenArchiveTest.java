@@ -36,7 +36,7 @@ class GoldenArchiveTest {
     void clusterIsRebuiltFromTheArchive(String name, String key) throws Exception {
         DirectoryObjects objects = new DirectoryObjects(GoldenFiles.copy(name, directory), 0);
         BackupCodec codec = new BackupCodec(key, "");
-        RebuildSource source = new RebuildSource(objects, codec, List.of(new FakeCodec()));
+        RebuildSource source = new RebuildSource(objects, codec, List.of(new FakeCodec()), List.of());
         List<String> installed = new ArrayList<>();
 
         RebuildPoint point = source.resolve(

@@ -263,7 +263,7 @@ class RebuildSourceTest {
     }
 
     private RebuildSource source(BackupCodec codec) {
-        return new RebuildSource(target.store.target().objects(), codec, List.of(new FakeCodec()));
+        return new RebuildSource(target.store.target().objects(), codec, List.of(new FakeCodec()), List.of());
     }
 
     private RebuildPoint resolve(String at) {

@@ -12,6 +12,7 @@ import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.NodeLayout;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -52,7 +53,12 @@ public record NodeConfig(
     /** Returns the source of a rebuild with this node's key and engine family, without reading it. */
     public RebuildSource open(RebuildConfig from) {
         return new RebuildSource(
-                from.source(), backups.codec(), engineProvider().families());
+                from.source(), backups.codec(), engineProvider().families(), requiredOptions());
+    }
+
+    /** Returns the engine's options that its data depends on. */
+    public List<String> requiredOptions() {
+        return engineProvider().requiredOptions(engine.options());
     }
 
     /**
