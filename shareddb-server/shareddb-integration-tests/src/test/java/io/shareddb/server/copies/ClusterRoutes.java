@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -243,12 +242,7 @@ final class ClusterRoutes implements AutoCloseable {
     }
 
     private void awaitArchived() {
-        Instant now = Instant.now();
-        ApiClient api = client().api();
-        Poll.until("the target reaches " + now, TIMEOUT, () -> {
-            JsonNode to = api.get("/v1/cluster").json().at("/archive/to");
-            return to.isTextual() && Instant.parse(to.asText()).isAfter(now);
-        });
+        client().awaitArchived();
     }
 
     private BackupClient client() {

@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,6 +55,15 @@ public record BackupClient(ApiClient api) {
                 ? response.json()
                 : api.get("/v1/previews/" + awaitSuccess(response).path("id").asText())
                         .json();
+    }
+
+    /** Waits until the backup target can rebuild the present state. */
+    public void awaitArchived() {
+        Instant now = Instant.now();
+        Poll.until("the target reaches " + now, TIMEOUT, () -> {
+            JsonNode to = api.get("/v1/cluster").json().at("/archive/to");
+            return to.isTextual() && Instant.parse(to.asText()).isAfter(now);
+        });
     }
 
     public JsonNode rollBack(String seq, String only) throws Exception {
