@@ -28,8 +28,7 @@ class PostgresExtensionsIT {
             "pg_partman,pg_repack,postgres_fdw,amcheck,tablefunc,pg_buffercache,pg_stat_statements,xml2";
 
     private static TestCluster cluster;
-
-    private final TestNode node = cluster.leader();
+    private static TestNode node;
 
     @BeforeAll
     static void start() throws IOException {
@@ -42,6 +41,7 @@ class PostgresExtensionsIT {
                                 .toString())
                 .set(Setting.ENGINE_OPTIONS, "--shareddb.extensions=" + LISTED)
                 .start();
+        node = cluster.leader();
     }
 
     @AfterAll

@@ -1,6 +1,7 @@
 package io.shareddb.server.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
@@ -204,8 +205,14 @@ class PostgresSessionFailoverIT {
         for (var session : ending.entrySet()) {
             assertThat(session.getValue().responses()).as(session.getKey()).containsExactly("FATAL 57P01");
         }
-        assertThat(ending.get("LISTEN jobs").lastMessage()).contains("ALTER ROLE", "shareddb.resume_listening");
-        assertThat(ending.get("a seed").lastMessage()).doesNotContain("shareddb.resume_listening");
+        assertThat(ending)
+                .extractingByKey("LISTEN jobs")
+                .extracting(WireClient::lastMessage, STRING)
+                .contains("ALTER ROLE", "shareddb.resume_listening");
+        assertThat(ending)
+                .extractingByKey("a seed")
+                .extracting(WireClient::lastMessage, STRING)
+                .doesNotContain("shareddb.resume_listening");
         assertThat(portals.query("SHOW app.n")).contains("[1]");
         assertThat(unseen.query("SHOW work_mem")).contains("[6000kB]");
         assertThat(releasedUnseen.query("SELECT 1")).contains("[1]");

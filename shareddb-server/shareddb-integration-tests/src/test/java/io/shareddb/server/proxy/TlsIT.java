@@ -41,12 +41,11 @@ class TlsIT {
 
     private static TwoNodes nodes;
     private static ServerCertificate certificate;
-    private static ServerCertificate otherCertificate;
 
     @BeforeAll
     static void start() throws Exception {
         certificate = createSelfSigned("own");
-        otherCertificate = createSelfSigned("other");
+        createSelfSigned("other"); // Some clients trust only this one.
         nodes = TwoNodes.start(
                 directory,
                 TestProxy.config().toBuilder()
