@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup.store;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TableChecksum;
@@ -75,7 +76,7 @@ public record Backup(
             String mark,
             String key,
             @Nullable String variant,
-            List<String> options,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> options,
             List<String> differences) {
         public Source {
             mark = LogMark.parse(mark).text();
