@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +54,11 @@ class ProbedDiskTest {
         Semaphore answers = new Semaphore(0);
         Runnable hang = () -> {
             started.release();
-            answers.acquireUninterruptibly();
+            try {
+                answers.acquire();
+            } catch (InterruptedException e) {
+                throw new CancellationException(); // A write would race with the deletion of the directory.
+            }
         };
         try (ProbedDisk disk =
                 new ProbedDisk(List.of(directory.resolve("probe")), "disk", new IdleDetector(), hang, nanos::get)) {
@@ -76,8 +81,6 @@ class ProbedDiskTest {
             started.acquire(); // The next probe has begun.
             assertThat(disk.isSlow()).isFalse();
             assertThat(disk.failure()).isEmpty();
-        } finally {
-            answers.release();
         }
     }
 
