@@ -76,8 +76,9 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     private final Optional<NodeTls> tls;
     private final Duration silenceTimeout;
     private final ExecutorService executor;
-    private final HttpClient client;
     private final Set<PeerConnection> watches = ConcurrentHashMap.newKeySet();
+    private HttpClient client; // Guarded by this.
+    private int clientRenewals; // Guarded by this.
 
     /**
      * Creates a client without connecting to any node.
@@ -94,12 +95,31 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
         this.tls = tls;
         this.silenceTimeout = silenceTimeout;
         this.executor = Executors.newFixedThreadPool(2, DaemonThreads.factory(self + "-peer-client"));
+        this.clientRenewals = renewals();
+        this.client = newClient();
+    }
+
+    private int renewals() {
+        return tls.map(NodeTls::renewals).orElse(0);
+    }
+
+    /** Abandons the pooled connections after a renewal, so that the status shows a peer that no longer matches. */
+    private synchronized HttpClient client() {
+        int renewals = renewals();
+        if (renewals != clientRenewals) {
+            clientRenewals = renewals;
+            client = newClient();
+        }
+        return client;
+    }
+
+    private HttpClient newClient() {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_TIMEOUT)
                 .executor(executor);
         tls.ifPresent(nodeTls -> builder.sslContext(nodeTls.context()).sslParameters(nodeTls.parameters()));
-        this.client = builder.build();
+        return builder.build();
     }
 
     @Override
@@ -107,13 +127,14 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
         return send(address, "GET", "/v1/node", new byte[0], RESPONSE_TIMEOUT, PeerReport.class);
     }
 
-    /** Each watch has its own thread. */
+    /** Each watch has its own thread. A renewal of this node's certificates ends it, like a pooled connection. */
     @Override
     public CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<Void> answered = new CompletableFuture<>();
         PeerConnection connection = new PeerConnection(new Socket());
         watches.add(connection);
+        int renewals = renewals();
         // The socket's timeouts do not cover the lookup of the host name.
         var unused = answered.orTimeout(silenceTimeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((result, failure) -> {
@@ -125,7 +146,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
             try {
                 readReports(address, connection, report -> {
                     answered.complete(null);
-                    return !ended.isDone() && listener.test(report);
+                    return !ended.isDone() && listener.test(report) && renewals() == renewals;
                 });
                 ended.complete(null);
             } catch (RuntimeException | Error e) {
@@ -257,7 +278,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
             return CompletableFuture.failedFuture(
                     new PeerException(Reason.FAILED, address + " is not a valid address", e));
         }
-        return client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+        return client().sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
                 // The request's own timeout applies only until the response headers arrive.
                 .orTimeout(timeout.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {

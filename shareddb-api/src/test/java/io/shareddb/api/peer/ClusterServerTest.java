@@ -378,6 +378,19 @@ class ClusterServerTest {
     }
 
     @Test
+    void openConnectionsDoNotHideARenewalThatThePeerRejects() {
+        Optional<NodeTls> renewable = tls("node3", "geheim");
+        try (HttpPeerClient renewing = new HttpPeerClient(CALLER, renewable)) {
+            await(renewing.fetchReport(address));
+            await(renewing.watchReports(address, report -> {
+                renewable.orElseThrow().replaceWith(tls("node3", "other").orElseThrow());
+                return true;
+            }));
+            assertThat(awaitFailure(renewing.fetchReport(address)).reason()).isEqualTo(PeerException.Reason.REFUSED);
+        }
+    }
+
+    @Test
     void watchWithTheWrongSecretIsRefused() {
         try (HttpPeerClient untrusted = new HttpPeerClient(CALLER, tls("node3", "other"))) {
             assertThat(awaitFailure(untrusted.watchReports(address, report -> true))

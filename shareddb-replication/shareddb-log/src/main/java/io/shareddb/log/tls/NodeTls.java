@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -43,6 +44,7 @@ public final class NodeTls {
 
     private final SSLContext context;
     private final String troubleshootingHint;
+    private final AtomicInteger renewals = new AtomicInteger();
     private volatile Credentials current;
 
     /**
@@ -221,6 +223,12 @@ public final class NodeTls {
      */
     public void replaceWith(NodeTls renewed) {
         current = renewed.current;
+        renewals.incrementAndGet();
+    }
+
+    /** Counts the calls of {@link #replaceWith}. An older connection does not prove that a new one would succeed. */
+    public int renewals() {
+        return renewals.get();
     }
 
     /**
