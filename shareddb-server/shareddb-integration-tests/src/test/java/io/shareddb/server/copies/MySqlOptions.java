@@ -100,6 +100,12 @@ abstract class MySqlOptions extends OptionsLifeCycle {
         return copiesRows ? ".rows" : ".files";
     }
 
+    /** The administrator spells the name as the application does. */
+    @Override
+    String restoredNames() {
+        return copiesRows ? "['Shop']" : "[]";
+    }
+
     @Override
     void writeBeforeBackup(TestNode leader) throws SQLException {
         leader.execute(

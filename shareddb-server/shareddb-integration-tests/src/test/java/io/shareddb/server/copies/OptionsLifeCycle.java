@@ -61,6 +61,11 @@ abstract class OptionsLifeCycle {
     /** Returns the part of a backup's file name that shows its format. */
     abstract String backupSuffix();
 
+    /** Returns the selection of the restore as a JSON array, which is empty for all data. */
+    String restoredNames() {
+        return "[]";
+    }
+
     @Test
     @ExpectedLog("ENGINE_OPTIONS lack")
     void dataSurvivesEachOperationAndMissingOptionsAreNamed() throws Exception {
@@ -116,7 +121,7 @@ abstract class OptionsLifeCycle {
         assertSeparate(login, cluster.leader());
         client.api().send("DELETE", "/v1/branches/" + id, "");
 
-        client.run("/v1/restore", "{'toTime':'" + intact + "'}");
+        client.run("/v1/restore", "{'toTime':'" + intact + "','only':" + restoredNames() + "}");
         assertIntact(cluster, cluster.node(0));
         client.awaitArchived();
     }

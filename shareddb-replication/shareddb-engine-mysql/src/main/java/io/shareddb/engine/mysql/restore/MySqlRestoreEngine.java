@@ -1,10 +1,13 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mysql.admin.TableNameCase;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
@@ -17,6 +20,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 
 /** Restores earlier states of MariaDB and MySQL. Thread-safe; methods block. */
@@ -45,7 +49,7 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
             return RestoreEngine.super.loadSource(source, in, manifest, only, taskContext);
         }
         ScratchEngine engine = ((MySqlScratchInstance) source).engine();
-        RestoreScope scope = new RestoreScope(only, true);
+        RestoreScope scope = scope(only, true);
         Schema live = Schema.read(target().engine().administration(), scope::includesDatabase);
         Predicate<SchemaObject> withhold = table -> !scope.includes(table)
                 || live.find(table).filter(table::hasSameDdl).isEmpty();
@@ -57,18 +61,32 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
 
     @Override
     public Plan planRestore(ScratchInstance source, List<String> only, boolean exact, TaskContext taskContext) {
-        return new Restore(
-                target(), ((MySqlScratchInstance) source).engine(), new RestoreScope(only, exact), taskContext);
+        return new Restore(target(), ((MySqlScratchInstance) source).engine(), scope(only, exact), taskContext);
     }
 
     @Override
     public Plan planRollback(long seq, List<String> only, TaskContext taskContext) {
-        return new LogRollback(target(), seq, new RestoreScope(only, true), taskContext);
+        return new LogRollback(target(), seq, scope(only, true), taskContext);
     }
 
     @Override
     public List<String> recover() throws IOException {
         return target().recover();
+    }
+
+    /** Spells the selected names as the engine stores them. */
+    private RestoreScope scope(List<String> only, boolean exact) {
+        if (only.isEmpty() || !storesLowerCase()) {
+            return new RestoreScope(only, exact);
+        }
+        return new RestoreScope(
+                only.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(), exact);
+    }
+
+    private boolean storesLowerCase() {
+        try (AdminSession session = AdminSession.open(target().engine().administration(), Engine.READ_TIMEOUT)) {
+            return TableNameCase.read(session).equals(TableNameCase.LOWER);
+        }
     }
 
     private RestoreTarget target() {
