@@ -135,7 +135,9 @@ public final class Backups {
             Optional<BackupEngine.Snapshot> snapshot = request.snapshot()
                     ? writer.snapshot(() -> file.begin(false, true), taskContext, job::percent)
                     : Optional.empty();
+            boolean hasKey = !host.settings().codec().suffix().isEmpty();
             snapshot.flatMap(BackupEngine.Snapshot::warning)
+                    .map(warning -> hasKey ? warning : warning + "; without BACKUP_KEY, the rows are not encrypted")
                     .ifPresent(warning -> monitor.recordEvent(
                             "backup", "warn", null, "Backup " + request.name() + " is not a file copy", warning));
             BackupEngine.Dump dump = snapshot.isPresent()
