@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.relay;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.history.CommitPoint;
@@ -58,6 +59,7 @@ final class BinlogDumpSession implements Runnable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Pacer pacer = new Pacer(BURST_BATCHES, System.nanoTime());
     private final List<TransactionRecord> mergeable = new ArrayList<>(); // admitted, but not written yet
+    private final LogicalClock clock = new LogicalClock();
     private volatile long lastSentSeq;
 
     private EnginePosition sentPosition;
@@ -226,7 +228,7 @@ final class BinlogDumpSession implements Runnable {
         if (!merge || transaction.epoch() != epoch || mergeable.size() == MAX_MERGED_TRANSACTIONS) {
             writeMergeable(events);
         }
-        beforeTransaction(transaction.epoch(), events);
+        beforeTransaction(transaction.epoch(), restartsClock(transaction), events);
         boolean isDdl = !merge && dialect.isDdl(transaction);
         if (isDdl) {
             awaitReadyForDdl(events, out);
@@ -345,12 +347,20 @@ final class BinlogDumpSession implements Runnable {
     private void startWithoutTransaction(EventStream events) throws IOException {
         long currentEpoch = history.committed().epoch();
         if (!started && currentEpoch != 0) {
-            beforeTransaction(currentEpoch, events);
+            beforeTransaction(currentEpoch, /* newClock= */ false, events);
         }
     }
 
-    private void beforeTransaction(long newEpoch, EventStream events) throws IOException {
-        if (newEpoch != epoch || events.position() >= config.maxFileBytes()) {
+    private boolean restartsClock(TransactionRecord transaction) {
+        if (dialect.maxOverlap() == 0) { // Only MySQL's applier reads the clock.
+            return false;
+        }
+        EventCursor gtid = new EventCursor(transaction);
+        return gtid.next() && clock.restartsAt(gtid);
+    }
+
+    private void beforeTransaction(long newEpoch, boolean newClock, EventStream events) throws IOException {
+        if (newEpoch != epoch || newClock || events.position() >= config.maxFileBytes()) {
             epoch = newEpoch;
             events.rotate(history.formatOf(newEpoch));
         }

@@ -11,7 +11,6 @@ import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.HeartbeatEvent;
-import io.shareddb.protocol.binlog.MySqlGtidEvent;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.RotateEvent;
 import io.shareddb.protocol.wire.Bytes;
@@ -43,7 +42,7 @@ final class ReaderEventWriter {
     private long resumePosition;
     private long fileStartMillis;
     private long epoch; // the epoch of the last format description
-    private long logicalClock;
+    private final LogicalClock clock = new LogicalClock();
     private boolean skippedTransactions;
 
     /**
@@ -109,7 +108,7 @@ final class ReaderEventWriter {
         event.next();
         checkServerId(event);
         boolean mySql = event.type() != EventType.MARIADB_GTID;
-        if ((mySql && restartsClock(event)) || skippedTransactions || transaction.epoch() != epoch) {
+        if (clock.restartsAt(event) || skippedTransactions || transaction.epoch() != epoch) {
             if (!isSeeking()) {
                 beginFile(transaction.seq());
             }
@@ -136,16 +135,6 @@ final class ReaderEventWriter {
 
     private long serverId(EventCursor event) {
         return dialect.rewritesServerId() ? dialect.serverId() : EventHeader.serverId(event.head());
-    }
-
-    /**
-     * Returns whether the logical clock restarts at this event. MySQL numbers transactions per file, and its parallel
-     * applier stops if the numbers decrease within a file.
-     */
-    private boolean restartsClock(EventCursor gtid) {
-        long previous = logicalClock;
-        logicalClock = MySqlGtidEvent.read(gtid.readFully(), Checksum.CRC32).sequenceNumber();
-        return logicalClock <= previous;
     }
 
     private void beginFile(long seq) {

@@ -62,6 +62,19 @@ class ParallelApplyIT {
         assertAppliedWithoutRetries();
     }
 
+    /** The logical clock restarts in each of the leader's files, for example after a restart of its engine. */
+    @Test
+    void applierContinuesAfterTheLeaderHasBegunANewFile() throws Exception {
+        run(
+                leader,
+                "CREATE TABLE shop.t(id INT PRIMARY KEY)",
+                "INSERT INTO shop.t VALUES (1)",
+                "FLUSH BINARY LOGS",
+                "INSERT INTO shop.t VALUES (2)");
+
+        assertAppliedWithoutRetries();
+    }
+
     /** Such transactions overlap, because the workers check foreign keys without gap locks. */
     @Test
     void cascadesCauseNoDeadlock() throws Exception {
