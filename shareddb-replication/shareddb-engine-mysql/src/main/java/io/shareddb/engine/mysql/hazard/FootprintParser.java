@@ -36,7 +36,9 @@ public final class FootprintParser {
     // These patterns search the text of a statement, including the strings from which it may build dynamic SQL.
     private static final Pattern NEW_TABLE =
             Pattern.compile("(?i)(?<!SHOW )\\bCREATE\\s++(?:OR\\s++REPLACE\\s++)?(?:TABLE|SEQUENCE)\\b");
-    private static final Pattern ENGINE_CHOICE = Pattern.compile("(?i)\\bENGINE\\s*+=|[)]\\s*+ENGINE\\b|\\bLIKE\\b");
+    private static final Pattern ENGINE_CHOICE = Pattern.compile("(?i)\\bENGINE\\s*+=|[)]\\s*+ENGINE\\b");
+    private static final Pattern TABLE_CONTENT =
+            Pattern.compile("(?i)(?<model>\\bLIKE\\b)|\\bSELECT\\b|[(](?!\\s*+LIKE\\b)");
 
     private static final Set<String> ENGINE_VARIABLES = words("default_storage_engine storage_engine");
     private static final Pattern USUAL_ENGINE = Pattern.compile("(?i):?=\\s*+['\"`]?(?:InnoDB|DEFAULT)\\b");
@@ -186,7 +188,12 @@ public final class FootprintParser {
     private boolean takesDefaultEngine(int begin) {
         int end = tokens.kind() == SqlTokens.Kind.END ? sql.length() : tokens.begin();
         Matcher table = NEW_TABLE.matcher(sql).region(begin, end);
-        return table.find()
+        if (!table.find()) {
+            return false;
+        }
+        Matcher content = TABLE_CONTENT.matcher(sql).region(table.end(), end);
+        boolean copiesModel = content.find() && content.group("model") != null; // A later LIKE is an operator.
+        return !copiesModel
                 && !ENGINE_CHOICE.matcher(sql).region(table.end(), end).find();
     }
 

@@ -83,6 +83,9 @@ class FootprintParserTest {
             CREATE TABLE t (engine INT); CREATE TABLE u (a INT) ENGINE=Aria    | TAKES_DEFAULT_ENGINE
             SET @s = CONCAT('CREATE TABLE ', n, ' (a INT)')                    | TAKES_DEFAULT_ENGINE
             SET @s = CONCAT('CREATE TABLE ', n, ' (a INT) ENGINE = ', e)       |
+            SET @s = 'CREATE TABLE t SELECT a FROM u WHERE a LIKE b'           | TAKES_DEFAULT_ENGINE
+            CREATE TABLE t (a TEXT CHECK (a LIKE 'x'))                         | TAKES_DEFAULT_ENGINE
+            CREATE TABLE t (LIKE u)                                            |
             CREATE TABLE t LIKE u; CREATE TEMPORARY TABLE v (a INT)            |
             SHOW CREATE TABLE t                                                |
             SET @@session.default_storage_engine := e                          | SETS_ENGINE
