@@ -98,6 +98,10 @@ public record ServerSettings(Map<String, String> values) {
         Map<String, String> values = new HashMap<>(DEFAULTS);
         values.put("shared_buffers", config.memoryMegabytes() + "MB");
         values.putAll(byName(config.options()));
+        if (values.getOrDefault(PRELOAD, "").contains("pg_partman_bgw")) {
+            // The worker runs code that the extension's creator controls, by default as the administrator.
+            values.putIfAbsent("pg_partman_bgw.role", "partman");
+        }
         return new ServerSettings(values);
     }
 
