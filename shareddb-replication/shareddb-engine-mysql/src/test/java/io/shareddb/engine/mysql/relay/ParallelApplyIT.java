@@ -62,7 +62,7 @@ class ParallelApplyIT {
         assertAppliedWithoutRetries();
     }
 
-    /** The logical clock restarts in each of the leader's files, for example after a restart of its engine. */
+    /** The logical clock restarts in each of the leader's files. The applier of MySQL 8.4 then stops. */
     @Test
     void applierContinuesAfterTheLeaderHasBegunANewFile() throws Exception {
         run(
