@@ -307,6 +307,19 @@ class ExactBackupIT {
     }
 
     @Test
+    void replayComputesStoredColumnsInTheGlobalTimeZone() throws Throwable {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)) STORED)");
+        withGlobalSettings(List.of("time_zone"), () -> {
+            db.awaitSeq();
+            db.backups().run("/v1/backups", "");
+            db.execute("SET time_zone = DEFAULT", "INSERT INTO t (id, at) VALUES (1, '2024-05-02 03:00:00')");
+            String query = "{'sql':'SELECT day FROM " + db.name() + ".t','atSeq':'" + db.awaitSeq() + "'}";
+            db.execute("DROP TABLE t");
+            assertThat(db.backups().api().query(query).json().path("rows")).hasToString("[[\"2024-05-02\"]]");
+        });
+    }
+
+    @Test
     void uploadAddsRowsToExistingTablesAndNeverDiscardsANewerRow() throws Exception {
         db.execute(
                 "CREATE TABLE country (code CHAR(2) PRIMARY KEY)",

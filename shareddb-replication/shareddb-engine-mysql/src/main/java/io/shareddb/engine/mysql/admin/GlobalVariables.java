@@ -103,6 +103,14 @@ public final class GlobalVariables {
                 + " value TEXT CHARACTER SET utf8mb4, changed BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB";
     }
 
+    /** Sets the zone of an engine outside the cluster, and deletes a recorded zone, which would replace it later. */
+    public static void pinTimeZone(AdminSession session, String zone) {
+        if (hasTable(session)) {
+            session.execute("DELETE FROM " + TABLE + " WHERE name = 'time_zone'");
+        }
+        set(session, "time_zone", zone);
+    }
+
     /** Applies the changes that were recorded since the last call. Costs one short query if there are none. */
     synchronized void applyChanges(AdminSession session) {
         lastAppliedChange = applyChanges(session, "TRUE", lastAppliedChange);

@@ -6,6 +6,8 @@ import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.metadata.MetadataStore;
+import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.managed.SnapshotFiles;
@@ -60,6 +62,10 @@ public record MySqlScratchInstance(ScratchEngine engine, Supplier<EngineAccess> 
     @Override
     public void replay(HistoryRange range, TaskContext taskContext, LongConsumer progress) throws IOException {
         Account.listAll(cluster.get().administration()).forEach(engine::addDefiner);
+        try (AdminSession session = AdminSession.open(engine.access().administration())) {
+            // MariaDB's applier computes stored columns again, in the global zone.
+            GlobalVariables.pinTimeZone(session, new ClusterContext(cluster).timeZone());
+        }
         new LogReplay(range).replayInto(engine, taskContext, progress);
     }
 
