@@ -114,7 +114,17 @@ class TruthfulHealthIT {
             Files.delete(probe);
             reader.close();
         }
+        awaitSuccessfulProbe(probe); // The released probe fails, and its error must not appear in the next test.
         cluster.awaitHealthy();
+    }
+
+    /** Each probe writes the time. A second one proves that the first has ended. */
+    private static void awaitSuccessfulProbe(Path probe) throws Exception {
+        Duration timeout = Duration.ofMinutes(1);
+        Poll.until("a probe writes", timeout, () -> probe.toFile().length() > 0);
+        String first = Files.readString(probe);
+        Poll.until(
+                "the next probe writes", timeout, () -> !Files.readString(probe).equals(first));
     }
 
     @Test
