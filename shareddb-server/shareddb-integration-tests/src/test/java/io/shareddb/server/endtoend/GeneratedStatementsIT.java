@@ -120,6 +120,41 @@ class GeneratedStatementsIT {
 
     @Test
     @Tag(Tags.BOTH_PRODUCTS)
+    void dynamicSqlCreatesTheSessionsKindOfTableOnAllEnginesOrNone() throws Exception {
+        List<String> statements = List.of(
+                "PREPARE s FROM 'CREATE TABLE usual (id INT PRIMARY KEY)'",
+                "EXECUTE s",
+                "SET default_storage_engine = MyISAM",
+                "PREPARE s FROM 'CREATE TABLE named (id INT PRIMARY KEY) ENGINE=MyISAM'",
+                "EXECUTE s",
+                "PREPARE s FROM 'CREATE TABLE literal (id INT PRIMARY KEY)'",
+                "EXECUTE s",
+                "SET @s = CONCAT('CREATE ', 'TABLE computed (id INT PRIMARY KEY)')",
+                "PREPARE s FROM @s",
+                "EXECUTE s");
+        List<String> errors = runAndCompare(statements, "dynamic SQL");
+
+        String tables =
+                "SELECT CONCAT(table_name, ' ', engine) FROM information_schema.tables" + " WHERE table_schema = 'gen'";
+        for (TestNode node : cluster.nodes()) {
+            try (Connection engine = node.connectEngine();
+                    Statement statement = engine.createStatement()) {
+                if (Engines.column(statement, "SELECT 0 /*M! + 1 */").contains("1")) {
+                    assertThat(errors).isEmpty();
+                    assertThat(Engines.column(statement, tables))
+                            .containsOnly("usual InnoDB", "named MyISAM", "literal MyISAM", "computed MyISAM");
+                } else {
+                    assertThat(errors)
+                            .filteredOn(error -> error.contains(REFUSAL))
+                            .hasSize(2);
+                    assertThat(Engines.column(statement, tables)).containsOnly("usual InnoDB", "named MyISAM");
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tags.BOTH_PRODUCTS)
     void trackingVariablesHaveTheValuesOfAPlainServer() throws Exception {
         List<String> changes = List.of(
                 "DO 0",

@@ -26,7 +26,9 @@ public record Footprint(Set<Change> changes, Set<Call> calls, Set<Name> sources,
         /** The statement assigns {@code default_storage_engine} a value other than InnoDB or the default. */
         SETS_ENGINE,
         /** The statement has a {@code CREATE TABLE} that names no engine, and to which the proxy cannot add one. */
-        TAKES_DEFAULT_ENGINE
+        TAKES_DEFAULT_ENGINE,
+        /** The statement is a client's dynamic {@code CREATE TABLE} that names no engine. */
+        PREPARES_WITH_DEFAULT_ENGINE
     }
 
     /** The unquoted name of a table, a view or a routine. */

@@ -47,8 +47,10 @@ public final class FootprintParser {
     private enum Origin {
         /** A client sent the text, so a stored program in it is only defined. */
         CLIENT,
-        /** The text is a string that may be prepared. It cannot prepare another one. */
-        STRING,
+        /** The text is a string that a client may prepare. It cannot prepare another one. */
+        CLIENT_STRING,
+        /** The text is a string that a program may prepare. It cannot prepare another one. */
+        PROGRAM_STRING,
         PROGRAM
     }
 
@@ -101,6 +103,11 @@ public final class FootprintParser {
         return new FootprintParser(sql, backslashEscapes, database, decode, Origin.CLIENT).readAll();
     }
 
+    /** Parses the Unicode text that a client prepares from a variable, in the manner of {@link #parse}. */
+    public static Set<Footprint> parsePrepared(String sql, boolean backslashEscapes, String database) {
+        return new FootprintParser(sql, backslashEscapes, database, name -> name, Origin.CLIENT_STRING).readAll();
+    }
+
     /** Parses the definition or the body of a routine or a trigger, or the query of a view. */
     static Set<Footprint> parseProgram(String sql, boolean backslashEscapes, String database) {
         return new FootprintParser(sql, backslashEscapes, database, name -> name, Origin.PROGRAM).readAll();
@@ -113,17 +120,19 @@ public final class FootprintParser {
             next();
             readStatement(begin);
         }
-        if (prepares && origin != Origin.STRING) {
-            readStrings();
+        if (prepares && origin == Origin.CLIENT) {
+            readStrings(Origin.CLIENT_STRING);
+        } else if (prepares && origin == Origin.PROGRAM) {
+            readStrings(Origin.PROGRAM_STRING);
         }
         return found;
     }
 
-    private void readStrings() {
+    private void readStrings(Origin stringOrigin) {
         SqlTokens strings = new SqlTokens(sql, backslashEscapes);
         while (strings.advance() != SqlTokens.Kind.END) {
             if (strings.kind() == SqlTokens.Kind.STRING && strings.mark() - strings.begin() <= MAX_DYNAMIC_BYTES) {
-                new FootprintParser(strings.text(), backslashEscapes, database, decode, Origin.STRING)
+                new FootprintParser(strings.text(), backslashEscapes, database, decode, stringOrigin)
                         .readAll()
                         .forEach(this::add);
             }
@@ -157,6 +166,8 @@ public final class FootprintParser {
         }
         if ((origin == Origin.PROGRAM || inBlock || passesStrings) && takesDefaultEngine(begin)) {
             traits.add(Trait.TAKES_DEFAULT_ENGINE);
+        } else if (origin == Origin.CLIENT_STRING && takesDefaultEngine(begin)) {
+            traits.add(Trait.PREPARES_WITH_DEFAULT_ENGINE);
         }
         Footprint footprint =
                 new Footprint(Set.copyOf(changes), Set.copyOf(calls), Set.copyOf(sources), Set.copyOf(traits));
@@ -201,7 +212,7 @@ public final class FootprintParser {
         return switch (trait) {
             case FILLS_NEW_TABLE -> false;
             case SETS_KEY_CHECKS -> origin == Origin.PROGRAM;
-            case SETS_ZONE, SETS_ENGINE, TAKES_DEFAULT_ENGINE -> true;
+            case SETS_ZONE, SETS_ENGINE, TAKES_DEFAULT_ENGINE, PREPARES_WITH_DEFAULT_ENGINE -> true;
         };
     }
 

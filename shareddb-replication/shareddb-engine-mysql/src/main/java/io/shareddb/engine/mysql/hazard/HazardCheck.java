@@ -127,7 +127,7 @@ public final class HazardCheck {
             Optional<Finding> finding = all.stream()
                     .flatMap(statement -> check.inChanges(statement).or(() -> check.inPrograms(statement)).stream())
                     .findFirst();
-            List<Finding> findings = Stream.of(finding.or(() -> check.inStoredColumns(all)), inNewTables(all))
+            List<Finding> findings = Stream.of(finding.or(() -> check.inStoredColumns(all)), check.inNewTables(all))
                     .flatMap(Optional::stream)
                     .toList();
             return new Result(findings, definitions.isComplete());
@@ -152,11 +152,12 @@ public final class HazardCheck {
         return Optional.empty();
     }
 
-    private static Optional<Finding> inNewTables(Set<Footprint> all) {
+    /** On MariaDB, the proxy adds the engine to the text that a client prepares. */
+    private Optional<Finding> inNewTables(Set<Footprint> all) {
+        boolean takesDefault = anyHas(all, Trait.TAKES_DEFAULT_ENGINE)
+                || (!definitions.isMariaDb() && anyHas(all, Trait.PREPARES_WITH_DEFAULT_ENGINE));
         Hazard hazard = anyHas(all, Trait.SETS_ENGINE) ? Hazard.SWITCHED_ENGINE : Hazard.SESSION_ENGINE;
-        return anyHas(all, Trait.TAKES_DEFAULT_ENGINE)
-                ? Optional.of(new Finding(hazard, Optional.empty()))
-                : Optional.empty();
+        return takesDefault ? Optional.of(new Finding(hazard, Optional.empty())) : Optional.empty();
     }
 
     private static boolean anyHas(Set<Footprint> statements, Trait trait) {

@@ -92,7 +92,7 @@ record HazardStep(
                     if (result.error().isPresent() && !result.isLost()) {
                         step.stepFailed(result.error().get());
                     } else if (result.isLost()
-                            || !check(() -> FootprintParser.parse(sql, escapes, database(), name -> name))) {
+                            || !check(() -> FootprintParser.parsePrepared(sql, escapes, database()))) {
                         step.stepCompleted();
                     }
                 });
