@@ -156,11 +156,17 @@ class BinlogAccessTest {
     private void assertDump(String outcome) {
         ErrorRecorder listener = new ErrorRecorder();
         Session session = new Session(
-                new ProxyNode(TestProxy::config, cluster, new EngineCache(cluster), new ProxyMetrics(List.of())),
+                new ProxyNode(
+                        TestProxy::config,
+                        cluster,
+                        new EngineCache(cluster),
+                        new ProxyMetrics(List.of()),
+                        System::nanoTime),
                 new NodeMemory(1 << 28),
                 new AppliedWatermark(cluster.history, Duration.ZERO),
                 1,
-                new ClientConnection(channel, new CommandStream(channel.alloc(), 1024, listener), listener));
+                new ClientConnection(
+                        channel, new CommandStream(channel.alloc(), 1024, listener), listener, System::nanoTime));
         Accounts.Account account = new Accounts.Account("replica", Optional.of("replica@%"), false);
         session.logIn(
                 new SessionLogin.Principal(

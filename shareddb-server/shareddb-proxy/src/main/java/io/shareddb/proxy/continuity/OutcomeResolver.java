@@ -64,7 +64,7 @@ public final class OutcomeResolver implements AutoCloseable {
     }
 
     /** Creates a resolver that owns {@code executor}, which must have one thread. */
-    OutcomeResolver(Topology cluster, ScheduledThreadPoolExecutor executor, LongSupplier nanoTime) {
+    public OutcomeResolver(Topology cluster, ScheduledThreadPoolExecutor executor, LongSupplier nanoTime) {
         this.cluster = cluster;
         this.executor = executor;
         this.nanoTime = nanoTime;

@@ -26,6 +26,17 @@ import java.util.concurrent.CompletionStage;
 public final class BackendConnector {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
+    /** Opens the connections to an engine. */
+    @FunctionalInterface
+    public interface Dialer {
+        /** Connects to a Unix socket or a TCP port. */
+        Dialer SOCKETS = (loop, address, listener) ->
+                SocketConnector.connectToFirst(loop, List.of(address), CONNECT_TIMEOUT, listener);
+
+        /** Starts to connect, and reports the result to {@code listener} on {@code loop}. */
+        void dial(EventLoop loop, SocketAddress address, SocketConnector.Listener listener);
+    }
+
     private BackendConnector() {}
 
     /**
@@ -36,10 +47,14 @@ public final class BackendConnector {
      *     and otherwise with the underlying cause
      */
     public static CompletionStage<Backend> connect(
-            EventLoop loop, SocketAddress address, Bytes header, ClientLoginConfig login, Backend.Route route) {
+            Dialer dialer,
+            EventLoop loop,
+            SocketAddress address,
+            Bytes header,
+            ClientLoginConfig login,
+            Backend.Route route) {
         CompletableFuture<Backend> result = new CompletableFuture<>();
-        SocketConnector.connectToFirst(
-                loop, List.of(address), CONNECT_TIMEOUT, logIn(header, login, route, Backend.Owner.NONE, result));
+        dialer.dial(loop, address, logIn(header, login, route, Backend.Owner.NONE, result));
         return result;
     }
 

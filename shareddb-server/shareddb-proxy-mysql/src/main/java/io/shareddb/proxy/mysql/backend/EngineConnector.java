@@ -32,6 +32,11 @@ public final class EngineConnector {
 
     private final Map<Accounts.Account, Long> fallbackRouteSinceNanos = new ConcurrentHashMap<>();
     private final Map<Accounts.Account, Long> requiresTlsSinceNanos = new ConcurrentHashMap<>();
+    private final BackendConnector.Dialer dialer;
+
+    public EngineConnector(BackendConnector.Dialer dialer) {
+        this.dialer = dialer;
+    }
 
     /**
      * Connects and logs in on {@code loop}, where the result also completes.
@@ -111,6 +116,7 @@ public final class EngineConnector {
     private CompletionStage<Backend> connect(Attempt attempt, List<EngineRoute> routes) {
         EngineRoute engineRoute = routes.get(0);
         return BackendConnector.connect(
+                        dialer,
                         attempt.loop(),
                         engineRoute.address(),
                         engineRoute.header(),

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,9 +75,10 @@ public final class ClientConnection {
     private final ClientWriter writer;
     private final CommandStream commands;
     private final Listener listener;
+    private final LongSupplier nanoTime;
 
     private @Nullable CompletableFuture<OkPacket> pendingLogin;
-    private long lastActivityNanos = System.nanoTime();
+    private long lastActivityNanos;
     private volatile boolean peer;
     private Phase phase = Phase.COMMAND;
     private State state = State.OPEN;
@@ -86,11 +88,13 @@ public final class ClientConnection {
     private boolean muted;
     private @Nullable ErrPacket mutedError;
 
-    public ClientConnection(Channel channel, CommandStream commands, Listener listener) {
+    public ClientConnection(Channel channel, CommandStream commands, Listener listener, LongSupplier nanoTime) {
         this.channel = channel;
         this.writer = new ClientWriter(channel);
         this.commands = commands;
         this.listener = listener;
+        this.nanoTime = nanoTime;
+        this.lastActivityNanos = nanoTime.getAsLong();
     }
 
     public Channel channel() {
@@ -130,7 +134,7 @@ public final class ClientConnection {
 
     /** Restarts the idle timer. */
     public void recordActivity() {
-        lastActivityNanos = System.nanoTime();
+        lastActivityNanos = nanoTime.getAsLong();
     }
 
     public long lastActivityNanos() {

@@ -5,6 +5,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -12,9 +13,14 @@ import java.util.function.Supplier;
  * Thread-safe.
  *
  * @param configuration supplies the configuration, which may change at any time
+ * @param nanoTime the clock of the sessions' deadlines, which is {@link System#nanoTime} except in tests
  */
 public record ProxyNode(
-        Supplier<ProxyConfig> configuration, ClusterAccess access, EngineCache engine, ProxyMetrics metrics) {
+        Supplier<ProxyConfig> configuration,
+        ClusterAccess access,
+        EngineCache engine,
+        ProxyMetrics metrics,
+        LongSupplier nanoTime) {
     /** Returns the current configuration. */
     public ProxyConfig config() {
         return configuration.get();

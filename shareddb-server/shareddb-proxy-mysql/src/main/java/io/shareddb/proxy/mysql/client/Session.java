@@ -125,6 +125,11 @@ public final class Session {
         return node.config();
     }
 
+    /** Returns the time on the clock of the session's deadlines. */
+    public long nanoTime() {
+        return node.nanoTime().getAsLong();
+    }
+
     public ClusterAccess clusterAccess() {
         return node.access();
     }

@@ -222,7 +222,7 @@ public final class CommandExecutor implements Backend.Owner {
             return false;
         }
         boolean recent =
-                active.current() == null && System.nanoTime() - client.lastActivityNanos() < FOLLOW_UP.toNanos();
+                active.current() == null && session.nanoTime() - client.lastActivityNanos() < FOLLOW_UP.toNanos();
         if (recent
                 && (expectsFollowUp
                         || session.backends().counting() != null

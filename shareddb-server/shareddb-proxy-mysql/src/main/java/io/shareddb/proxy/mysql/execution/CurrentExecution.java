@@ -27,7 +27,7 @@ public final class CurrentExecution {
 
     /** Makes {@code request} the current command. */
     public void begin(Request request) {
-        execution = new Execution(request);
+        execution = new Execution(request, session::nanoTime);
     }
 
     public @Nullable Execution execution() {

@@ -78,7 +78,7 @@ final class EnginePath extends BackendPath {
         }
         execution.stopTimer();
         var unused = programs.refresh();
-        long waitedNanos = System.nanoTime() - execution.startNanos();
+        long waitedNanos = session.nanoTime() - execution.startNanos();
         if (waitedNanos < session.config().timeouts().leaderWait().toNanos()) {
             var unusedTimer =
                     session.channel().eventLoop().schedule(step::stepCompleted, POLL_MILLIS, TimeUnit.MILLISECONDS);

@@ -201,7 +201,7 @@ final class EngineResponseListener extends ResponseListener {
             attribution.onCommitted(gtid);
             return true;
         }
-        long holdStartNanos = System.nanoTime();
+        long holdStartNanos = session.nanoTime();
         held = new HeldCommit(gtid, Hold.AWAITING_LOG);
         session.metrics().increment(ProxyCounter.HELD_COMMITS);
         gate.whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
@@ -214,7 +214,7 @@ final class EngineResponseListener extends ResponseListener {
         if (committed) {
             attribution.onCommitted(gtid);
         }
-        heldNanos = System.nanoTime() - holdStartNanos;
+        heldNanos = session.nanoTime() - holdStartNanos;
         session.metrics().recordGateWait(heldNanos);
         if (committed && delayNanos > heldNanos) {
             if (isHeld(Hold.AWAITING_LOG)) {
@@ -264,7 +264,7 @@ final class EngineResponseListener extends ResponseListener {
         held = new HeldCommit(held.gtid(), Hold.RESOLVING);
         pollOutcome(
                 held.gtid(),
-                System.nanoTime() + session.config().timeouts().leaderWait().toNanos());
+                session.nanoTime() + session.config().timeouts().leaderWait().toNanos());
     }
 
     private void pollOutcome(TransactionId gtid, long deadlineNanos) {
@@ -273,7 +273,7 @@ final class EngineResponseListener extends ResponseListener {
             onResolved(Resolution.COMMITTED);
         } else if (decidingEpoch > backend.route().epoch()) {
             onResolved(Resolution.DROPPED);
-        } else if (System.nanoTime() - deadlineNanos >= 0) {
+        } else if (session.nanoTime() - deadlineNanos >= 0) {
             onResolved(Resolution.UNKNOWN);
         } else {
             session.channel()

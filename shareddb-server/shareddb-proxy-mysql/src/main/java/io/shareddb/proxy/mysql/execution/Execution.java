@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ public final class Execution {
     }
 
     private final Request request;
+    private final LongSupplier nanoTime;
     private final SwitchoverHold hold = new SwitchoverHold();
     private final Set<StateKind> provenValues = EnumSet.noneOf(StateKind.class);
     private long startNanos;
@@ -82,9 +84,10 @@ public final class Execution {
     private long acknowledgedSeq = -1; // The highest sequence number that the node had acknowledged at the start.
     private @Nullable Backend longDataSentTo;
 
-    Execution(Request request) {
+    Execution(Request request, LongSupplier nanoTime) {
         this.request = request;
-        this.startNanos = request instanceof ClientCommand command ? command.receivedNanos() : System.nanoTime();
+        this.nanoTime = nanoTime;
+        this.startNanos = nanoTime.getAsLong();
     }
 
     Request request() {
@@ -182,7 +185,7 @@ public final class Execution {
         if (timer != null || !isWaiting()) {
             return;
         }
-        long remainingNanos = startNanos + timeout.toNanos() - System.nanoTime();
+        long remainingNanos = startNanos + timeout.toNanos() - nanoTime.getAsLong();
         waiting.increment();
         waiters = waiting;
         timer = loop.schedule(
@@ -197,7 +200,7 @@ public final class Execution {
         if (!isWaiting()) {
             return;
         }
-        if (System.nanoTime() - startNanos >= timeout.toNanos()) {
+        if (nanoTime.getAsLong() - startNanos >= timeout.toNanos()) {
             listener.expired(this, timeout);
         } else {
             listener.poll(this);
@@ -217,7 +220,7 @@ public final class Execution {
 
     // Routing constraints, which the steps discover.
 
-    /** Returns the {@link System#nanoTime} at which the request started to wait for a backend. */
+    /** Returns the time at which the request started to wait for a backend. */
     public long startNanos() {
         return startNanos;
     }
@@ -226,7 +229,7 @@ public final class Execution {
      * Restarts the wait timer before a retry, so that earlier execution time does not count as waiting for a leader.
      */
     void restartWaitTimer() {
-        startNanos = System.nanoTime();
+        startNanos = nanoTime.getAsLong();
     }
 
     /** Returns whether the request must run on the leader, regardless of how its statement is classified. */

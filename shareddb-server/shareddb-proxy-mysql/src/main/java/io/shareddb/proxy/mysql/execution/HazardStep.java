@@ -137,7 +137,7 @@ record HazardStep(
                 request.markHazardsChecked();
                 return false;
             }
-            askEngine(statements, System.nanoTime());
+            askEngine(statements, session.nanoTime());
         } catch (TextTooLargeException e) {
             step.stepFailed(ProxyErrors.refused(DdlRewriter.tooLarge(e)));
         }
@@ -162,7 +162,7 @@ record HazardStep(
             step.stepCompleted();
         } else if (result != null && !result.findings().isEmpty()) {
             requireExemptions(result.findings().iterator(), statements);
-        } else if (!Result.SAFE.equals(result) && System.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
+        } else if (!Result.SAFE.equals(result) && session.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
             session.channel()
                     .eventLoop()
                     .schedule(() -> askEngine(statements, startNanos), RETRY_MILLIS, TimeUnit.MILLISECONDS);

@@ -5,7 +5,6 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.ReadEviction;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
-import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.WorkerPools;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.proxy.CommitGate;
@@ -15,30 +14,20 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.continuity.OutcomeResolver;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.FailedLogins;
-import io.shareddb.proxy.core.NodeMemory;
-import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.endpoint.AbstractEndpoint;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
-import io.shareddb.proxy.mysql.backend.BackendPool;
+import io.shareddb.proxy.mysql.backend.BackendConnector;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
-import io.shareddb.proxy.mysql.client.AppliedWatermark;
-import io.shareddb.proxy.mysql.client.IdleReaper;
-import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.ProxyNode;
-import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
-import io.shareddb.proxy.mysql.execution.CommandExecutor;
-import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.sql.StateKind;
-import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -46,17 +35,10 @@ import java.util.concurrent.ExecutorService;
 
 /** The MySQL endpoint of a node or of an embedded proxy. Thread-safe. */
 public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
-    private static final int MAX_DIGESTS = 1_000;
-
     private final ProxyNode node;
     private final Authentication auth;
-    private final BackendPool pool;
-    private final AppliedWatermark watermark;
     private final OutcomeResolver outcomes;
-    private final StatementStatistics statistics =
-            new StatementStatistics(MAX_DIGESTS, StatementDigest::of, System::currentTimeMillis);
-    private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
-    private final ProxySession.Factory sessionFactory;
+    private final SessionAcceptor acceptor;
     private final ExecutorService authExecutor = WorkerPools.create(1, 1000, "proxy-auth");
     private final Topology.Registration registration;
 
@@ -64,35 +46,21 @@ public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
             ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, FailedLogins failedLogins) {
         super(State.create(initial, StateKind.pinLabels(), SessionRegistry::new));
         SecureRandom random = new SecureRandom();
-        this.node = new ProxyNode(currentConfig::get, cluster, new EngineCache(cluster), metrics());
+        this.node = new ProxyNode(currentConfig::get, cluster, new EngineCache(cluster), metrics(), System::nanoTime);
         this.auth = new Authentication(
                 accounts, ApiLogin.create(random), failedLogins, new AuthWorker(authExecutor), random);
-        this.pool = new BackendPool(
-                Collections.min(List.of(initial.timeouts().engineIdle(), IdleReaper.SHORTAGE_DELAY))
-                        .dividedBy(2),
-                node.metrics(),
-                cluster::accountsSeq);
-        this.watermark = new AppliedWatermark(
-                node.cluster().history(), initial.timeouts().ownWriteWait());
         this.outcomes = new OutcomeResolver(node.cluster());
-        IdleReaper idleReaper = new IdleReaper(initial, sessions, pool);
-        EngineConnector connector = new EngineConnector();
-        CommandExecutor.Shared shared = new CommandExecutor.Shared(
+        this.acceptor = new SessionAcceptor(
+                node,
+                sessions,
+                auth,
                 gate,
-                watermark,
-                pool,
-                idleReaper,
-                connector,
-                new OneShotQueries(node, connector),
-                new PoisonQueryGuard(System::nanoTime),
                 outcomes,
-                statistics,
-                memory,
+                new EngineConnector(BackendConnector.Dialer.SOCKETS),
                 // One thread bounds the heap usage of checks, and the budget for long statements bounds the queue.
                 WorkerPools.create(1, WorkerPools.UNBOUNDED, "proxy-check"));
-        this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
-        idleReaper.start(loops());
-        this.registration = node.cluster().onChange(this::roleChanged);
+        acceptor.startIdleChecks(loops());
+        this.registration = node.cluster().onChange(acceptor::roleChanged);
     }
 
     /**
@@ -119,19 +87,7 @@ public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
 
     @Override
     protected void accept(Channel channel, Origin port) {
-        new HandshakeHandler(node, auth, sessions, memory, sessionFactory, port).accept(channel);
-    }
-
-    private void roleChanged(RoleView view) {
-        pool.clear();
-        if (!view.writable()) {
-            // Reads must see the commits that this node acknowledged as leader.
-            watermark.recordSeen(node.cluster().history().committedSeq());
-        }
-        if (!view.readable()) {
-            watermark.engineLost();
-        }
-        sessions.forEach(SessionHandle::roleChanged);
+        acceptor.accept(channel, port);
     }
 
     /** Returns the credentials with which this node's management API logs in to this proxy. */
@@ -159,7 +115,7 @@ public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
 
     @Override
     public StatementStatistics statistics() {
-        return statistics;
+        return acceptor.statistics();
     }
 
     /** Returns the number of client and peer sessions, including those that are still logging in. */

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -62,8 +63,8 @@ public final class HazardCache {
                     text.sql().length() + (names(statements) + 2) * Footprint.BYTES_PER_NAME)
             .build();
     // Each session queues at most one task, and cancels it when it closes.
-    private final ThreadPoolExecutor ordinaryChecks = WorkerPools.create(2, WorkerPools.UNBOUNDED, "hazard-check");
-    private final ThreadPoolExecutor largeChecks = WorkerPools.create(1, WorkerPools.UNBOUNDED, "hazard-check");
+    private final ThreadPoolExecutor ordinaryChecks;
+    private final ThreadPoolExecutor largeChecks;
     private final AtomicLong version = new AtomicLong();
     private volatile long changedNanos = System.nanoTime();
     private volatile long polledNanos = System.nanoTime() - VERSION_POLL_INTERVAL.toNanos();
@@ -75,8 +76,18 @@ public final class HazardCache {
      */
     public HazardCache(
             Supplier<List<String>> engineVersions, BiFunction<Set<EngineBug>, Set<Footprint>, Result> check) {
+        this(engineVersions, check, threads -> WorkerPools.create(threads, WorkerPools.UNBOUNDED, "hazard-check"));
+    }
+
+    /** Creates a cache whose checks run on executors from {@code newExecutor}, which receives a number of threads. */
+    HazardCache(
+            Supplier<List<String>> engineVersions,
+            BiFunction<Set<EngineBug>, Set<Footprint>, Result> check,
+            IntFunction<ThreadPoolExecutor> newExecutor) {
         this.engineVersions = engineVersions;
         this.check = check;
+        this.ordinaryChecks = newExecutor.apply(2);
+        this.largeChecks = newExecutor.apply(1);
     }
 
     private static int names(Set<Footprint> statements) {

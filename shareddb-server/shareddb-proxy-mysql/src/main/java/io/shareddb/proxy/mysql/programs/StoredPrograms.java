@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
@@ -49,17 +49,25 @@ public final class StoredPrograms {
     private static final Pattern ONLY_ADDS = Pattern.compile("(?i)CREATE (TABLE|DATABASE) ");
     private static final Pattern MAY_CHANGE_READS = Pattern.compile("(?i)\\b(FUNCTION|VIEW|ROW_COUNT|FOUND_ROWS)\\b");
 
-    private final Supplier<Optional<DataSource>> engine;
-    private final BiPredicate<AdminSession, Long> awaitApplied;
+    private final Engine engine;
     private volatile long ddlSeq;
     private volatile long changeSeq;
     // Each session queues at most one task and waits for it.
-    private final ThreadPoolExecutor executor = WorkerPools.create(THREADS, WorkerPools.UNBOUNDED, "stored-programs");
+    private final Executor executor;
     private final AtomicLong version = new AtomicLong(1);
     private volatile long loadedVersion;
     private volatile long invalidVersion;
     private volatile ProgramCatalog catalog = ProgramCatalog.EMPTY;
     private @Nullable CompletableFuture<Boolean> pendingLoad; // Guarded by this.
+
+    /** The queries to the local engine. They block, and throw if the engine is not running. */
+    interface Engine {
+        /** Reads the programs. Returns empty if the engine has not applied {@code seq} after a short wait. */
+        Optional<ProgramCatalog> readCatalog(long seq) throws SQLException;
+
+        /** Returns the subset of {@code locks} that a connection holds. */
+        Set<String> heldLocks(long connectionId, Set<String> locks);
+    }
 
     /**
      * Creates an empty cache.
@@ -68,8 +76,14 @@ public final class StoredPrograms {
      * @param awaitApplied waits briefly for the engine to apply a sequence number, and returns whether it has
      */
     public StoredPrograms(Supplier<Optional<DataSource>> engine, BiPredicate<AdminSession, Long> awaitApplied) {
-        this.awaitApplied = awaitApplied;
+        this(
+                new JdbcEngine(engine, awaitApplied),
+                WorkerPools.create(THREADS, WorkerPools.UNBOUNDED, "stored-programs"));
+    }
+
+    StoredPrograms(Engine engine, Executor executor) {
         this.engine = engine;
+        this.executor = executor;
     }
 
     /** Marks the catalog as stale, because the engine's programs may have changed. */
@@ -184,11 +198,12 @@ public final class StoredPrograms {
     }
 
     private void load(CompletableFuture<Boolean> future) {
-        try (AdminSession session = connect(LOAD_TIMEOUT)) {
+        try {
             while (!finishLoadIfCurrent()) {
                 long targetVersion = version.get();
-                if (awaitApplied.test(session, ddlSeq)) {
-                    catalog = ProgramCatalog.read(session.connection());
+                Optional<ProgramCatalog> current = engine.readCatalog(ddlSeq);
+                if (current.isPresent()) {
+                    catalog = current.get();
                     loadedVersion = targetVersion;
                 }
             }
@@ -217,23 +232,36 @@ public final class StoredPrograms {
      * exceptionally.
      */
     CompletionStage<Set<String>> heldBy(long connectionId, Set<String> locks) {
-        return CompletableFuture.supplyAsync(() -> queryLocks(connectionId, locks), executor)
+        return CompletableFuture.supplyAsync(() -> engine.heldLocks(connectionId, locks), executor)
                 .exceptionally(failure -> locks);
     }
 
-    /** Queries the locks on a separate connection, so that the session keeps its warnings and {@code ROW_COUNT()}. */
-    private Set<String> queryLocks(long connectionId, Set<String> locks) {
-        try (AdminSession session = connect(QUERY_TIMEOUT)) {
-            return locks.stream()
-                    .filter(lock -> session.value(
-                                    "SELECT IS_USED_LOCK(" + Quoting.string(lock) + ") <=> " + connectionId)
-                            .equals("1"))
-                    .collect(Collectors.toSet());
+    private record JdbcEngine(Supplier<Optional<DataSource>> connections, BiPredicate<AdminSession, Long> awaitApplied)
+            implements Engine {
+        @Override
+        public Optional<ProgramCatalog> readCatalog(long seq) throws SQLException {
+            try (AdminSession session = connect(LOAD_TIMEOUT)) {
+                return awaitApplied.test(session, seq)
+                        ? Optional.of(ProgramCatalog.read(session.connection()))
+                        : Optional.empty();
+            }
         }
-    }
 
-    private AdminSession connect(Duration timeout) {
-        return AdminSession.open(
-                engine.get().orElseThrow(() -> new EngineException("the engine is not running")), timeout);
+        /** Uses a separate connection, so that the session keeps its warnings and {@code ROW_COUNT()}. */
+        @Override
+        public Set<String> heldLocks(long connectionId, Set<String> locks) {
+            try (AdminSession session = connect(QUERY_TIMEOUT)) {
+                return locks.stream()
+                        .filter(lock -> session.value(
+                                        "SELECT IS_USED_LOCK(" + Quoting.string(lock) + ") <=> " + connectionId)
+                                .equals("1"))
+                        .collect(Collectors.toSet());
+            }
+        }
+
+        private AdminSession connect(Duration timeout) {
+            return AdminSession.open(
+                    connections.get().orElseThrow(() -> new EngineException("the engine is not running")), timeout);
+        }
     }
 }

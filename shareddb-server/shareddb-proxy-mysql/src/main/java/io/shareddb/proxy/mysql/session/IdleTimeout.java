@@ -91,7 +91,7 @@ final class IdleTimeout {
     }
 
     private void onTimer() {
-        long now = System.nanoTime();
+        long now = session.nanoTime();
         check(now, false);
         Optional<Duration> timeout = waitTimeout().filter(IdleTimeout::isShort);
         timerScheduled = !session.isClosed() && timeout.isPresent();

@@ -100,7 +100,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
                 channel.alloc(), factory.node.config().limits().maxPayloadBytes(), new Commands());
         this.auth = factory.auth;
         this.sessions = factory.sessions;
-        this.client = new ClientConnection(channel, commands, new Lifecycle());
+        this.client = new ClientConnection(channel, commands, new Lifecycle(), factory.node.nanoTime());
         this.session = new Session(factory.node, shared.memory(), shared.watermark(), id, client);
         this.executor = new CommandExecutor(session, shared);
         this.idleTimeout = new IdleTimeout(session, executor, shared.idleReaper());

@@ -175,7 +175,7 @@ final class RegisteredSession implements SessionHandle {
         long since = execution == null || active.current() == null
                 ? session.client().lastActivityNanos()
                 : execution.startNanos();
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+        return TimeUnit.NANOSECONDS.toMillis(session.nanoTime() - since);
     }
 
     private Optional<Backend> executingBackend() {

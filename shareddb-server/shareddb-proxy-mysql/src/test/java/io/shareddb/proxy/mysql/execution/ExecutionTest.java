@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Test;
 class ExecutionTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ByteBuf packet = Unpooled.buffer();
-    private final Execution execution = new Execution(new ClientCommand(
-            CommandCode.QUERY,
-            Statement.of(Statement.Kind.READ, Statement.Target.ANY),
-            ResponseStream.ResponseType.RESULTS,
-            packet));
+    private final Execution execution = new Execution(
+            new ClientCommand(
+                    CommandCode.QUERY,
+                    Statement.of(Statement.Kind.READ, Statement.Target.ANY),
+                    ResponseStream.ResponseType.RESULTS,
+                    packet),
+            System::nanoTime);
     private final LongAdder waiting = new LongAdder();
     private final List<String> events = new ArrayList<>();
 
