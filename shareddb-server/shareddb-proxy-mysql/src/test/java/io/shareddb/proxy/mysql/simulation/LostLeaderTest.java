@@ -1,0 +1,155 @@
+package io.shareddb.proxy.mysql.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.proxy.mysql.simulation.SimulatedSocket.Connection;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the answers that a follower gives its client after the loss of the leader. */
+@SuppressWarnings("NullAway.Init") // Initialized by a JUnit lifecycle method.
+class LostLeaderTest extends SessionFixture {
+    private ScriptedClient client;
+
+    @BeforeEach
+    void logIn() {
+        client = connect(follower);
+    }
+
+    @Test
+    void lostAutocommitWriteHasAnUnknownOutcomeAndIsNotRepeated() {
+        stallQuorum();
+        var answer = start(client, INSERT);
+
+        failOver();
+
+        assertThat(answer).isCompletedWithValue(Answer.UNKNOWN_OUTCOME);
+        assertThat(successor.scriptedEngine().executed("INSERT")).isEmpty();
+    }
+
+    @Test
+    void lostAnswerToACommitIsTakenFromTheLog() {
+        runAll(client, "BEGIN", INSERT);
+        leader.replication().pause(); // The log gets the commit, but the leader does not learn of that.
+        var answer = start(client, "COMMIT");
+
+        failOver();
+
+        assertThat(answer).isCompletedWithValue(Answer.OK);
+        assertThat(run(client, READ)).isEqualTo(Answer.rows("1", 0));
+    }
+
+    @Test
+    void commitThatTheNextLeaderLacksIsRolledBack() {
+        runAll(client, "BEGIN", INSERT);
+        stallQuorum();
+        var answer = start(client, "COMMIT");
+
+        failOver();
+
+        assertThat(answer).isCompletedWithValue(Answer.ROLLED_BACK);
+    }
+
+    @Test
+    void lostCommitHasAnUnknownOutcomeWithoutANewLeader() {
+        runAll(client, "BEGIN", INSERT);
+        stallQuorum();
+        var answer = start(client, "COMMIT");
+
+        cluster.loseLeader();
+        cluster.backends().forEach(Connection::cut);
+        advance(LEADER_WAIT.plus(MOMENT));
+
+        assertThat(answer).isCompletedWithValue(Answer.UNKNOWN_OUTCOME);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SECOND_INSERT, READ, "COMMIT"})
+    void nextStatementReportsALostTransaction(String sql) {
+        runAll(client, "BEGIN", INSERT);
+
+        failOver();
+
+        assertThat(run(client, sql)).isEqualTo(Answer.ROLLED_BACK);
+        assertThat(run(client, READ)).isEqualTo(Answer.rows("", 0));
+    }
+
+    @Test
+    void rollbackOfALostTransactionSucceeds() {
+        runAll(client, "BEGIN", INSERT);
+
+        failOver();
+
+        assertThat(run(client, "ROLLBACK")).isEqualTo(Answer.OK);
+        assertThat(run(client, SECOND_INSERT)).isEqualTo(Answer.OK);
+    }
+
+    @Test
+    void writeThatAFormerLeaderRefusesRunsOnTheNextOneWithItsSettings() {
+        runAll(client, "SET sort_buffer_size = 7", INSERT);
+        follower.replication().pause();
+        elect(successor);
+        var answer = start(client, SECOND_INSERT);
+        assertThat(answer).isNotDone();
+
+        follower.replication().resume();
+        settle();
+
+        assertThat(answer).isCompletedWithValue(Answer.OK);
+        assertThat(successor.scriptedEngine().executed("SET sort_buffer_size")).hasSize(1);
+    }
+
+    @Test
+    void formerLeaderMayStillAnswerAWrite() {
+        leader.replication().pause();
+        var answer = start(client, INSERT);
+        elect(successor);
+        assertThat(answer).isNotDone();
+
+        leader.replication().resume();
+        advance(MOMENT);
+
+        assertThat(answer).isCompletedWithValue(Answer.OK);
+    }
+
+    @Test
+    void silentFormerLeaderLeavesAnUnknownOutcomeAfterASecond() {
+        stallQuorum();
+        var answer = start(client, INSERT);
+        leader.isolate(true);
+
+        elect(successor);
+        advance(Duration.ofSeconds(1));
+
+        assertThat(answer).isCompletedWithValue(Answer.UNKNOWN_OUTCOME);
+        leader.isolate(false);
+    }
+
+    @Test
+    void connectionAttemptToASilentLeaderEndsWithTheElection() {
+        leader.isolate(true);
+        var answer = start(client, INSERT);
+
+        elect(successor);
+
+        assertThat(answer).isCompletedWithValue(Answer.OK);
+        leader.isolate(false);
+    }
+
+    @Test
+    void switchoverLetsATransactionFinishAndMovesTheNextWrite() {
+        runAll(client, "BEGIN", INSERT);
+        cluster.switchOver(successor);
+        var held = start(connect(follower), SECOND_INSERT);
+        assertThat(held).isNotDone();
+
+        assertThat(run(client, "COMMIT")).isEqualTo(Answer.OK);
+        advance(Duration.ofSeconds(1));
+
+        assertThat(held).isCompletedWithValue(Answer.OK);
+        assertThat(cluster.leader()).isEqualTo(successor);
+    }
+}

@@ -1,0 +1,128 @@
+package io.shareddb.proxy.mysql.simulation;
+
+import io.shareddb.log.io.Folders;
+import io.shareddb.proxy.mysql.simulation.Schedule.Application;
+import io.shareddb.proxy.mysql.simulation.Schedule.Fault;
+import io.shareddb.proxy.mysql.simulation.Schedule.Injection;
+import io.shareddb.proxy.mysql.simulation.Workload.Action;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Searches the orders of events for a violation of these properties:
+ *
+ * <ul>
+ *   <li>Each command gets exactly one answer, and the log confirms it.
+ *   <li>No write commits twice. Without {@code TRANSACTION_REPLAY}, no write even runs twice.
+ *   <li>A read sees the session's commits, its open transaction, its setting and its database.
+ *   <li>Each session works again after the faults, and leaves no buffer, timer or backend behind.
+ * </ul>
+ */
+@Tag(Tags.RANDOM)
+class SessionSearchTest {
+    private static final int MAX_TRACE_LINES = 400;
+
+    /** The number of steps of an average action, which spreads the faults over a whole schedule. */
+    private static final int STEPS_PER_ACTION = 25;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void randomSchedulesKeepAllProperties() throws IOException {
+        long firstSeed = Seed.of(1);
+        int schedules = Depth.rounds("shareddb.sessions.schedules", 400, 4_000, 300_000);
+        for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
+            runRandomSchedule(seed);
+        }
+    }
+
+    private void runRandomSchedule(long seed) throws IOException {
+        Random random = new Random(new SplittableRandom(seed).nextLong()); // Neighboring seeds must differ at once.
+        List<Application> applications = Stream.generate(() -> randomApplication(random))
+                .limit(1 + random.nextInt(4) / 3)
+                .toList();
+        int steps = applications.stream()
+                .mapToInt(application ->
+                        STEPS_PER_ACTION * (1 + application.actions().size()))
+                .sum();
+        List<Injection> injections = new ArrayList<>();
+        int step = random.nextInt(steps);
+        for (int faults = 1 + random.nextInt(3); faults > 0; faults--) {
+            injections.add(new Injection(step, Fault.values()[random.nextInt(Fault.values().length)]));
+            step += random.nextInt(2 * STEPS_PER_ACTION); // A further fault tends to hit the recovery.
+        }
+        Schedule schedule = new Schedule(directory.resolve("run"), applications, random);
+        schedule.scheduler().shuffle(random);
+        check(schedule, injections, applications + "; repeat it with -Dshareddb.test.seed=" + seed);
+    }
+
+    private static Application randomApplication(Random random) {
+        List<Action> actions = random.ints(1 + random.nextInt(4), 0, Action.values().length + 3)
+                .mapToObj(index -> index < Action.values().length ? Action.values()[index] : Action.TRANSACTION)
+                .toList();
+        return new Application(random.nextInt(3), random.nextBoolean(), actions);
+    }
+
+    @ParameterizedTest
+    @Tag(Tags.SLOW)
+    @CsvSource({
+        "0, false, WRITE READ TRANSACTION",
+        "0, true, TRANSACTION",
+        "1, false, SETTING WRITE READ",
+        "1, false, TRANSACTION TRANSACTION",
+        "1, true, WRITE TRANSACTION"
+    })
+    void eachFaultAtEachStepKeepsAllProperties(int node, boolean replays, String actions) throws IOException {
+        long seed = Seed.of(1);
+        Random random = new Random(seed);
+        List<Application> application = List.of(new Application(
+                node,
+                replays,
+                Stream.of(actions.split(" ", -1)).map(Action::valueOf).toList()));
+        int steps = check(new Schedule(directory.resolve("run"), application, random), List.of(), "");
+        for (int step = 0; step < steps; step++) {
+            for (Fault fault : Fault.values()) {
+                Schedule schedule = new Schedule(directory.resolve("run"), application, random);
+                check(schedule, List.of(new Injection(step, fault)), "-Dshareddb.test.seed=" + seed);
+            }
+        }
+    }
+
+    /** Runs a schedule, and returns the number of its steps. A failure shows the events up to the first violation. */
+    private int check(Schedule schedule, List<Injection> injections, String description) throws IOException {
+        List<String> violations = schedule.scheduler().violations();
+        UnexpectedLogs logs = new UnexpectedLogs(schedule.scheduler());
+        try (logs) {
+            int steps = schedule.run(injections);
+            if (!violations.isEmpty()) {
+                throw new AssertionError(violations);
+            }
+            return steps;
+        } catch (AssertionError | RuntimeException e) {
+            List<String> trace = schedule.scheduler().trace().stream()
+                    .takeWhile(line -> !line.endsWith("VIOLATION"))
+                    .toList();
+            throw new AssertionError(
+                    e.getMessage() + " after " + injections + " in " + description + "\n"
+                            + String.join(
+                                    "\n", trace.subList(Math.max(0, trace.size() - MAX_TRACE_LINES), trace.size())),
+                    e);
+        } finally {
+            Folders.delete(directory.resolve("run"));
+        }
+    }
+}
