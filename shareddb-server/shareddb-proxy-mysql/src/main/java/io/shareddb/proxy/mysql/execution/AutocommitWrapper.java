@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.mysql.backend.Backend;

@@ -1,5 +1,9 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.LongStatementCheck;
+import io.shareddb.proxy.mysql.command.LongStatement;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.shareddb.engine.ReadEviction;

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.DisplayedStatement;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.origin.Origin;
 import io.shareddb.engine.mysql.history.TransactionDecoder;

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.outcome.CommitTrace;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
@@ -63,7 +64,7 @@ final class DdlRewriter {
             lookupSql = ClientCharset.unmarkTrailingBytes(dialect.get().contextQuery(sql, backslashEscapes));
             TextTooLargeException.check(lookupSql);
         } catch (TextTooLargeException e) {
-            step.stepFailed(ProxyErrors.refused(tooLarge(e)));
+            step.stepFailed(ProxyErrors.refused(ProxyErrors.tooLarge(e)));
             return true;
         }
         backend.diagnostics().clear();
@@ -98,12 +99,8 @@ final class DdlRewriter {
         try {
             return dialect.rewrite(sql, state.backslashEscapes(), lookupResult, name -> isTemporaryTable(state, name));
         } catch (TextTooLargeException e) {
-            return new RewriteResult(sql, List.of(), Optional.of(tooLarge(e)));
+            return new RewriteResult(sql, List.of(), Optional.of(ProxyErrors.tooLarge(e)));
         }
-    }
-
-    static Refusal tooLarge(TextTooLargeException cause) {
-        return new Refusal("this text", cause.getMessage() + " to be replicated; send it in smaller parts");
     }
 
     private static boolean isTemporaryTable(SessionState state, String markedName) {

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
 import static io.shareddb.proxy.mysql.sql.StateKind.DATABASE;
 import static io.shareddb.proxy.mysql.sql.StateKind.FOUND_ROWS;
 import static io.shareddb.proxy.mysql.sql.StateKind.ROW_COUNT;

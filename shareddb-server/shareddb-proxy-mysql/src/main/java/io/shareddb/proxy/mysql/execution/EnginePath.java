@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.proxy.CommitGate;

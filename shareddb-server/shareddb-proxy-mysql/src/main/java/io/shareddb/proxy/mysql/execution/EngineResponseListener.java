@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.capability.Capability;

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.Footprints;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
@@ -52,20 +54,6 @@ record HazardStep(
 
     private static final long RETRY_MILLIS = 50;
 
-    /** Parses a text that has one character per byte, and whose trailing bytes may be marked. */
-    static Set<Footprint> parse(CharSequence sql, boolean backslashEscapes, String database, CharacterSet charset) {
-        return FootprintParser.parse(sql, backslashEscapes, database, name -> decode(name, charset));
-    }
-
-    private static String decode(String name, CharacterSet charset) {
-        for (int i = 0; i < name.length(); i++) {
-            if (name.charAt(i) >= 0x80) {
-                return charset.decode(ClientCharset.unmarkTrailingBytes(name).getBytes(StandardCharsets.ISO_8859_1));
-            }
-        }
-        return name;
-    }
-
     /** Returns true if a step has begun, and false if the command may run. */
     boolean begin() {
         if (request.hazardsChecked() || !mayChangeRows()) {
@@ -81,7 +69,7 @@ record HazardStep(
         if (!dynamic.matches() || !session.state().quotedReads().isEmpty()) {
             return check(() -> hazards.footprints(
                     new HazardCache.Text(request.normalizedText(), escapes, database()),
-                    () -> parse(text(), escapes, database(), session.state().characterSet())));
+                    () -> Footprints.parse(text(), escapes, database(), session.state().characterSet())));
         }
         backend.diagnostics().clear();
         String value = "LEFT(CONVERT(" + dynamic.group(1) + " USING utf8mb4), " + MAX_VARIABLE_CHARS + ")";
@@ -139,7 +127,7 @@ record HazardStep(
             }
             askEngine(statements, session.nanoTime());
         } catch (TextTooLargeException e) {
-            step.stepFailed(ProxyErrors.refused(DdlRewriter.tooLarge(e)));
+            step.stepFailed(ProxyErrors.refused(ProxyErrors.tooLarge(e)));
         }
         return true;
     }

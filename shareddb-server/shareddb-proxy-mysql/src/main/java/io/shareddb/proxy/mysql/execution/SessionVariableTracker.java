@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.mysql.backend.Backend;

@@ -2,8 +2,8 @@ package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
-import io.shareddb.proxy.mysql.execution.ClientCommand;
-import io.shareddb.proxy.mysql.execution.LongStatementCheck;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.LongStatementCheck;
 import io.shareddb.proxy.mysql.local.Reply;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import java.util.concurrent.CompletionStage;

@@ -12,7 +12,7 @@ import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
-import io.shareddb.proxy.mysql.execution.Request;
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.wire;
 
+import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -131,6 +132,12 @@ public final class ProxyErrors {
     public static ErrPacket refused(StatementPolicy.Refusal refusal) {
         return new ErrPacket(
                 NOT_SUPPORTED, "42000", "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
+    }
+
+    /** Returns the refusal of a text that exceeds the limits of a check or a rewrite. */
+    public static StatementPolicy.Refusal tooLarge(TextTooLargeException cause) {
+        return new StatementPolicy.Refusal(
+                "this text", cause.getMessage() + " to be replicated; send it in smaller parts");
     }
 
     public static ErrPacket noLeader(Duration waited) {

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.mysql.command;
 
 import io.shareddb.proxy.core.ReadHint;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -8,7 +8,7 @@ import io.shareddb.proxy.mysql.state.PreparedStatement;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The work for which an {@link Execution} needs a backend: a client's command, a login or the proxy's own query. */
+/** The work for which a session needs a backend: a client's command, a login or the proxy's own query. */
 public sealed interface Request permits ClientCommand, Request.Login, Request.ProxyQuery {
     /** A login or a change of user. It is complete when a backend has accepted the account and the database. */
     record Login(Statement statement) implements Request {

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.mysql.command;
 
 import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.state.PreparedStatement;

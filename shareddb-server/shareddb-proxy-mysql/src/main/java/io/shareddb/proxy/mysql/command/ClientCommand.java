@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.mysql.command;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -77,7 +77,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
         this.receivedNanos = System.nanoTime();
     }
 
-    int command() {
+    public int command() {
         return command;
     }
 
@@ -87,7 +87,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns the statement to replay on other backends after the command has succeeded, or empty for none. */
-    String replaySql() {
+    public String replaySql() {
         return replaySql;
     }
 
@@ -96,8 +96,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
         return this;
     }
 
-    @Nullable
-    ResponseType responseType() {
+    public @Nullable ResponseType responseType() {
         return responseType;
     }
 
@@ -112,12 +111,12 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns whether the command executes a prepared statement. */
-    boolean isExecute() {
+    public boolean isExecute() {
         return command == CommandCode.STMT_EXECUTE || command == CommandCode.STMT_BULK_EXECUTE;
     }
 
     /** Returns the {@link System#nanoTime} at which the command was received. */
-    long receivedNanos() {
+    public long receivedNanos() {
         return receivedNanos;
     }
 
@@ -132,12 +131,12 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns whether the command may need disk space. */
-    boolean mayNeedDiskSpace() {
+    public boolean mayNeedDiskSpace() {
         return responseType != null && statement.needsDiskSpace();
     }
 
     /** Returns whether the command may write or drop data. */
-    boolean mayWrite() {
+    public boolean mayWrite() {
         return mayNeedDiskSpace()
                 || (responseType != null
                         && statement.kind() == Statement.Kind.MAINTENANCE
@@ -162,7 +161,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Applies {@link #showing} to the response. */
-    void editRows(ResponseStream response) {
+    public void editRows(ResponseStream response) {
         Map<String, String> values = shownValues.get();
         if (!values.isEmpty()) {
             response.editShortRows(row -> {
@@ -179,7 +178,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns the SQL that this command executes, as a query or as a prepared statement. */
-    String executedText() {
+    public String executedText() {
         PreparedStatement executed = prepared;
         return executed != null && isExecute() ? executed.text() : text;
     }
@@ -190,7 +189,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns a text that is equal for commands that differ only in their values, or else an empty string. */
-    String normalizedText() {
+    public String normalizedText() {
         return isExecute() ? executedText() : normalizedText;
     }
 
@@ -211,8 +210,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns the classification of the statement that this request prepares, or null if it prepares none. */
-    @Nullable
-    Statement statementToPrepare() {
+    public @Nullable Statement statementToPrepare() {
         return statementToPrepare;
     }
 
@@ -222,7 +220,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns whether this execution includes its parameter types or needs none. */
-    boolean includesTypes() {
+    public boolean includesTypes() {
         return includesTypes;
     }
 
@@ -236,7 +234,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns those of the {@code wanted} kinds that the command or its stored programs may read. */
-    Set<StateKind> reads(Session session, Set<StateKind> wanted) {
+    public Set<StateKind> reads(Session session, Set<StateKind> wanted) {
         if (wanted.isEmpty() || !runsStatement()) {
             return Set.of();
         }
@@ -253,7 +251,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
         return found;
     }
 
-    Set<StateKind> readsInPrograms(Session session, Set<StateKind> wanted) {
+    public Set<StateKind> readsInPrograms(Session session, Set<StateKind> wanted) {
         String database = prepared == null ? session.state().variables().database() : prepared.database();
         boolean escapes = session.state().backslashEscapes();
         return session.clusterAccess()
@@ -273,27 +271,26 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns the footprints of a long statement. */
-    Set<Footprint> footprints() {
+    public Set<Footprint> footprints() {
         return prepared == null ? footprints : prepared.footprints();
     }
 
     /** Returns the state that a long statement may read. */
-    Set<StateKind> mentioned() {
+    public Set<StateKind> mentioned() {
         return prepared == null ? mentioned : prepared.mentioned();
     }
 
-    /** Returns whether a {@link HazardStep} has accepted the command. */
-    boolean hazardsChecked() {
+    /** Returns whether the check for hazards has accepted the command. */
+    public boolean hazardsChecked() {
         return hazardsChecked;
     }
 
-    void markHazardsChecked() {
+    public void markHazardsChecked() {
         hazardsChecked = true;
     }
 
     /** Returns the trace that a peer has chosen for this commit, or null. */
-    @Nullable
-    TracedCommit trace() {
+    public @Nullable TracedCommit trace() {
         return trace;
     }
 
@@ -303,7 +300,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns a copy of a command that holds its packet. The copy is on the heap, and needs no release. */
-    ClientCommand copy() {
+    public ClientCommand copy() {
         ByteBuf original = Objects.requireNonNull(packet);
         ByteBuf typed = prepared == null || includesTypes
                 ? original.retainedDuplicate()
@@ -339,7 +336,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
      * Returns a hash of the statement and its parameters that is the same in all sessions. The result is empty for very
      * common statements such as {@code COMMIT}, and if the request does not hold its packet.
      */
-    OptionalLong fingerprint() {
+    public OptionalLong fingerprint() {
         ByteBuf buffer = packet;
         PreparedStatement preparedStatement = prepared;
         boolean isVeryCommon =
@@ -359,7 +356,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns an estimate of the bytes that the session retains if this command succeeds. */
-    long retainedBytes() {
+    public long retainedBytes() {
         if (statementToPrepare != null) {
             return (long) PreparedStatement.OVERHEAD_BYTES
                     + text.length()
@@ -374,7 +371,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns a copy of the bytes after the command byte, or null if the request does not hold its packet. */
-    byte @Nullable [] body() {
+    public byte @Nullable [] body() {
         ByteBuf buffer = packet;
         return buffer == null
                 ? null
@@ -383,21 +380,21 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     }
 
     /** Returns the statements that the backend must execute if this request is interrupted. */
-    List<String> cleanup() {
+    public List<String> cleanup() {
         return cleanup;
     }
 
-    void cleanup(List<String> statements, boolean afterAnyError) {
+    public void cleanup(List<String> statements, boolean afterAnyError) {
         cleanup = statements;
         cleansUpAfterAnyError = afterAnyError;
     }
 
-    boolean cleansUpAfterAnyError() {
+    public boolean cleansUpAfterAnyError() {
         return cleansUpAfterAnyError;
     }
 
     /** Returns whether the statement has already been rewritten for the engine. */
-    boolean isRewritten() {
+    public boolean isRewritten() {
         return rewritten;
     }
 
@@ -407,7 +404,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
      * @param oldBytes the length of the current statement
      * @param sql the new statement, one character per byte
      */
-    void rewrite(int oldBytes, String sql) {
+    public void rewrite(int oldBytes, String sql) {
         ByteBuf buffer = packet;
         if (buffer == null) {
             throw new IllegalStateException("a command without its packet cannot be rewritten");
@@ -432,15 +429,13 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
      * Returns a retained duplicate of the packet, which the caller must release. The request keeps the packet for a
      * retry.
      */
-    @Nullable
-    ByteBuf retainedPacket() {
+    public @Nullable ByteBuf retainedPacket() {
         ByteBuf buffer = packet;
         return buffer == null ? null : buffer.retainedDuplicate();
     }
 
     /** Removes the packet from this request and transfers its ownership to the caller. */
-    @Nullable
-    ByteBuf takePacket() {
+    public @Nullable ByteBuf takePacket() {
         ByteBuf buffer = packet;
         packet = null;
         return buffer;

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.mysql.command;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -63,7 +63,7 @@ public final class LongStatement {
      * @param onAccepted receives the command after it has passed the check
      * @param textOffset the offset of the statement text in the payload, in bytes
      */
-    LongStatement(
+    public LongStatement(
             Session session,
             ByteBudget budget,
             Executor checkExecutor,
@@ -96,12 +96,12 @@ public final class LongStatement {
     }
 
     /** Returns whether incoming bytes from the client belong to this statement. */
-    boolean isReceiving() {
+    public boolean isReceiving() {
         return state == State.RECEIVING || state == State.DISCARDING;
     }
 
     /** Returns whether a backend has received only part of the statement. */
-    boolean isSending() {
+    public boolean isSending() {
         return state == State.SENDING;
     }
 
@@ -128,7 +128,7 @@ public final class LongStatement {
     }
 
     /** Checks the fully received statement, and then executes or rejects it. */
-    void onReceived() {
+    public void onReceived() {
         session.client().updateAutoRead();
         if (state == State.DISCARDING) {
             session.client().reply(ProxyErrors.statementTooLong(maxBytes));

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.mysql.command;
 
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.hazard.Footprint;
@@ -57,9 +57,9 @@ public record LongStatementCheck(
                 listenerCheck.apply(text).or(() -> refusal(sql, text).map(ProxyErrors::refused));
         Set<Footprint> footprints = Set.of();
         try {
-            footprints = HazardStep.parse(sql, backslashEscapes, database, charset);
+            footprints = Footprints.parse(sql, backslashEscapes, database, charset);
         } catch (TextTooLargeException e) {
-            refusal = refusal.or(() -> Optional.of(ProxyErrors.refused(DdlRewriter.tooLarge(e))));
+            refusal = refusal.or(() -> Optional.of(ProxyErrors.refused(ProxyErrors.tooLarge(e))));
         }
         Set<StateKind> mentioned = earlierCountsReadBy(footprints);
         mentioned.addAll(StateUsage.mentionedIn(sql));
@@ -100,7 +100,7 @@ public record LongStatementCheck(
                     ? policy.get().findRefusal(sql, backslashEscapes)
                     : Optional.of(MEMORY_REFUSAL);
         } catch (TextTooLargeException e) {
-            return Optional.of(DdlRewriter.tooLarge(e));
+            return Optional.of(ProxyErrors.tooLarge(e));
         }
     }
 }
