@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -408,6 +410,13 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         closed = true;
         response = null;
         channel.close();
+    }
+
+    /** Closes the channel as if the server had, so that {@link Owner#lost} follows. Completes on the event loop. */
+    public CompletionStage<Void> disconnect() {
+        CompletableFuture<Void> inactive = new CompletableFuture<>();
+        channel.close().addListener(done -> inactive.complete(null));
+        return inactive;
     }
 
     /**

@@ -12,7 +12,8 @@ public final class Footprints {
     private Footprints() {}
 
     /** Parses a text that has one character per byte, and whose trailing bytes may be marked. */
-    public static Set<Footprint> parse(CharSequence sql, boolean backslashEscapes, String database, CharacterSet charset) {
+    public static Set<Footprint> parse(
+            CharSequence sql, boolean backslashEscapes, String database, CharacterSet charset) {
         return FootprintParser.parse(sql, backslashEscapes, database, name -> decode(name, charset));
     }
 

@@ -1,6 +1,9 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
+import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
+import static io.shareddb.proxy.mysql.execution.StepResult.completed;
+
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
@@ -9,6 +12,9 @@ import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.execution.StepResult.Fail;
+import io.shareddb.proxy.mysql.execution.StepResult.Pending;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.SessionState;
@@ -42,35 +48,33 @@ final class AutocommitWrapper {
         return commit != null;
     }
 
-    /** Opens the transaction if {@code request} needs one. Returns true if a step has begun. */
-    boolean begin(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
-        if (!appliesTo(request, backend)) {
-            return false;
+    /** The step that opens the transaction, if {@code command} needs one. */
+    StepResult begin(Execution execution, ClientCommand command, Backend leader) {
+        if (!appliesTo(command)) {
+            return NEXT;
         }
         journal.begin(true);
-        if (!journal.isRepeatable(request)) {
-            return false;
+        if (!journal.isRepeatable(command)) {
+            return NEXT;
         }
-        InternalQuery.run(backend, "START TRANSACTION").thenAccept(result -> {
+        return new Pending(InternalQuery.run(leader, "START TRANSACTION").thenCompose(result -> {
             ErrPacket error = result.error().orElse(null);
             if (error != null && !result.isLost()) {
-                step.stepFailed(error);
-            } else if (error != null || !execution.isWaiting()) {
-                backend.channel().close().addListener(closed -> step.stepCompleted());
-            } else {
-                original = request.copy();
-                session.state().onResponse(ConnectionRole.WRITER, result.status());
-                session.client().holdResponse();
-                step.stepCompleted();
+                return completed(new Fail(error));
             }
-        });
-        return true;
+            if (error != null || !execution.isWaiting()) {
+                return leader.disconnect().thenApply(closed -> RESTART);
+            }
+            original = command.copy();
+            session.state().onResponse(ConnectionRole.WRITER, result.status());
+            session.client().holdResponse();
+            return completed(RESTART);
+        }));
     }
 
-    private boolean appliesTo(ClientCommand request, Backend backend) {
+    private boolean appliesTo(ClientCommand request) {
         SessionState state = session.state();
         return request.statement().kind() == Kind.DML
-                && !backend.route().local()
                 && state.replaysTransactions(session.config())
                 && !state.isPinned()
                 && !state.mayExpireTransactions()

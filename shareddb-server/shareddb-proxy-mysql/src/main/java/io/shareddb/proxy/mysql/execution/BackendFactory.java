@@ -1,7 +1,10 @@
 package io.shareddb.proxy.mysql.execution;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.netty.channel.Channel;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.io.Failures;
 import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -31,7 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,17 +46,20 @@ import org.jspecify.annotations.Nullable;
 final class BackendFactory {
     private static final int MAX_PREAMBLE_SETTINGS_BYTES = 8 << 10;
 
-    /** Receives the result of a connection attempt. */
-    interface Listener {
-        /** Called when the backend is ready and has been added to the session's {@link SessionConnections}. */
-        void opened(Backend backend);
+    private static final Result OPENED = new Opened();
+    private static final Result ABORTED = new Aborted();
 
-        /** Called when the server is unreachable or has rejected the connection or its setup. */
-        void openFailed(ConnectionRole role, SocketAddress address, Throwable failure);
+    /** The result of a connection attempt. */
+    sealed interface Result {}
 
-        /** Called when the connection was lost before it was ready. */
-        void lostWhileOpening();
-    }
+    /** The backend is ready, and has been added to the session's {@link SessionConnections}. */
+    record Opened() implements Result {}
+
+    /** The server is unreachable, or has rejected the connection or its setup. */
+    record Failed(SocketAddress address, Throwable cause) implements Result {}
+
+    /** The attempt was cancelled, or its connection was lost before it was ready. */
+    record Aborted() implements Result {}
 
     private final Session session;
     private final BackendPool pool;
@@ -62,9 +68,7 @@ final class BackendFactory {
     private final Channel client;
     private final SessionConnections backends;
     private final Backend.Owner owner;
-    private final Listener listener;
-    private Backend.@Nullable Route pendingRoute;
-    private long attemptCount;
+    private @Nullable Attempt pending; // Null once the session owns the backend.
 
     /**
      * Creates a factory for one session.
@@ -72,12 +76,7 @@ final class BackendFactory {
      * @param owner the owner of all backends that this factory opens
      */
     BackendFactory(
-            Session session,
-            BackendPool pool,
-            IdleReaper reaper,
-            EngineConnector connector,
-            Backend.Owner owner,
-            Listener listener) {
+            Session session, BackendPool pool, IdleReaper reaper, EngineConnector connector, Backend.Owner owner) {
         this.session = session;
         this.pool = pool;
         this.reaper = reaper;
@@ -85,36 +84,47 @@ final class BackendFactory {
         this.client = session.channel();
         this.backends = session.backends();
         this.owner = owner;
-        this.listener = listener;
     }
 
     /**
-     * Starts to open a backend. The listener may run before this method returns.
+     * Starts to open a backend.
      *
      * @param database the database to select at login if possible, or empty for none
      * @param initialSql a statement that a connection to the leader must execute first
-     * @return false if there is no address to connect to, which means that the node's role is changing
+     * @return the result, which completes on the event loop; empty if there is no address to connect to, because the
+     *     node's role is changing
      */
-    boolean open(ConnectionRole role, RoleView view, SessionLogin login, String database, Optional<String> initialSql) {
+    Optional<CompletionStage<Result>> open(
+            ConnectionRole role, RoleView view, SessionLogin login, String database, Optional<String> initialSql) {
         LocalEngine engine = session.engine().current().orElse(null);
         boolean local = role == ConnectionRole.READER || view.writable();
         MemberAddress leader = local ? null : session.cluster().leaderAddress().orElse(null);
         SocketAddress address = local && engine != null ? engine.address() : leader;
         if (address == null) {
-            return false;
+            return Optional.empty();
         }
         String loginDatabase = databaseAtLogin(database);
         Backend.Route route = new Backend.Route(role, local, view.epoch(), view.leader());
-        pendingRoute = route;
         CommittedHistory history = session.cluster().history();
         long seq = role == ConnectionRole.READER && !view.writable() ? history.appliedSeq() : history.committedSeq();
         // After a failed preamble, the next attempt takes one step at a time, and so handles each error.
         boolean usesPreamble = role == ConnectionRole.WRITER && session.state().onWriterRequested() && !local;
         Attempt attempt = new Attempt(
-                ++attemptCount, address, route, engine, leader, login, loginDatabase, initialSql, seq, usesPreamble);
-        pool.acquire(client.eventLoop(), address, route, login, loginDatabase)
-                .ifPresentOrElse(pooled -> reusePooled(pooled, attempt), () -> connect(attempt));
-        return true;
+                address,
+                route,
+                engine,
+                leader,
+                login,
+                loginDatabase,
+                initialSql,
+                seq,
+                usesPreamble,
+                new CompletableFuture<>());
+        pending = attempt;
+        CompletionStage<Result> opening = pool.acquire(client.eventLoop(), address, route, login, loginDatabase)
+                .map(pooled -> reusePooled(pooled, attempt))
+                .orElseGet(() -> connect(attempt));
+        return Optional.of(opening.applyToEither(attempt.cancellation(), result -> result));
     }
 
     /**
@@ -125,9 +135,9 @@ final class BackendFactory {
      * @param initialSql a statement that a connection to the leader must execute first
      * @param seq the sequence number up to which the engine is known to have applied transactions
      * @param usesPreamble whether the setup may travel with the first command
+     * @param cancellation ends the wait for the attempt, which then only closes its connection
      */
     private record Attempt(
-            long number,
             SocketAddress address,
             Backend.Route route,
             @Nullable LocalEngine engine,
@@ -136,7 +146,8 @@ final class BackendFactory {
             String database,
             Optional<String> initialSql,
             long seq,
-            boolean usesPreamble) {}
+            boolean usesPreamble,
+            CompletableFuture<Result> cancellation) {}
 
     /**
      * Takes a pooled connection to the leader without a round trip, if its last defaults suit the session. The leader
@@ -155,14 +166,14 @@ final class BackendFactory {
         pooled.preamble().addCheck(LoginDefaults.query(versionOf(pooled)), expected);
         pooled.assumeSetup();
         pooled.charset(Collation.charset(attempt.login().collation()));
-        pendingRoute = null;
+        pending = null;
         backends.add(pooled);
-        onReady(pooled, attempt);
+        addSettingsToPreamble(pooled, attempt);
         return true;
     }
 
-    /** Adds the session's settings to the preamble if possible, and reports the backend. */
-    private void onReady(Backend backend, Attempt attempt) {
+    /** Adds the session's settings to the preamble if possible. */
+    private void addSettingsToPreamble(Backend backend, Attempt attempt) {
         SessionSettings settings = session.state().variables();
         if (attempt.usesPreamble()
                 && settings.version() > 0
@@ -175,43 +186,48 @@ final class BackendFactory {
             backend.variablesVersion(settings.version());
             backend.charset(session.state().characterSet().closest());
         }
-        listener.opened(backend);
     }
 
-    private void reusePooled(Backend pooled, Attempt attempt) {
+    private CompletionStage<Result> reusePooled(Backend pooled, Attempt attempt) {
         if (attempt.usesPreamble() && attempt.initialSql().isEmpty() && reuseWithPreamble(pooled, attempt)) {
-            return;
+            return completedFuture(OPENED);
         }
-        pool.reset(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset())
-                .thenAccept(usable -> {
+        return pool.reset(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset())
+                .thenCompose(usable -> {
                     if (isCancelled(attempt)) {
                         pooled.close();
-                    } else if (usable) {
-                        pooled.transferTo(owner);
-                        onLoggedIn(pooled, attempt, true);
-                    } else {
-                        connect(attempt);
+                        return completedFuture(ABORTED);
                     }
+                    if (!usable) {
+                        return connect(attempt);
+                    }
+                    pooled.transferTo(owner);
+                    return onLoggedIn(pooled, attempt, true);
                 });
     }
 
-    private void connect(Attempt attempt) {
-        openConnection(attempt).whenComplete((backend, thrown) -> {
-            Throwable failure =
-                    thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-            if (isCancelled(attempt)) {
-                if (backend != null) {
-                    backend.close();
-                }
-            } else if (failure != null) {
-                pendingRoute = null;
-                listener.openFailed(attempt.route().role(), attempt.address(), failure);
-            } else {
+    private CompletionStage<Result> connect(Attempt attempt) {
+        return openConnection(attempt)
+                .handle((backend, failure) ->
+                        failure == null ? onConnected(backend, attempt) : onConnectFailed(attempt, failure))
+                .thenCompose(result -> result);
+    }
 
-                backend.markReusable(new Backend.Origin(attempt.address(), attempt.login(), attempt.seq()));
-                onLoggedIn(backend, attempt, false);
-            }
-        });
+    private CompletionStage<Result> onConnected(Backend backend, Attempt attempt) {
+        if (isCancelled(attempt)) {
+            backend.close();
+            return completedFuture(ABORTED);
+        }
+        backend.markReusable(new Backend.Origin(attempt.address(), attempt.login(), attempt.seq()));
+        return onLoggedIn(backend, attempt, false);
+    }
+
+    private CompletionStage<Result> onConnectFailed(Attempt attempt, Throwable failure) {
+        if (isCancelled(attempt)) {
+            return completedFuture(ABORTED);
+        }
+        pending = null;
+        return completedFuture(new Failed(attempt.address(), Failures.unwrap(failure)));
     }
 
     private CompletionStage<Backend> openConnection(Attempt attempt) {
@@ -235,15 +251,15 @@ final class BackendFactory {
     }
 
     private boolean isCancelled(Attempt attempt) {
-        return pendingRoute == null || attemptCount != attempt.number() || !client.isActive();
+        return attempt.cancellation().isDone() || !client.isActive();
     }
 
     /** Reads the defaults of a new backend. They become the session's, unless the session already has defaults. */
-    private void onLoggedIn(Backend backend, Attempt attempt, boolean reused) {
+    private CompletionStage<Result> onLoggedIn(Backend backend, Attempt attempt, boolean reused) {
         backend.database(attempt.database());
         backend.charset(Collation.charset(attempt.login().collation()));
         String version = versionOf(backend);
-        InternalQuery.run(backend, LoginDefaults.query(version)).thenAccept(response -> {
+        return InternalQuery.run(backend, LoginDefaults.query(version)).thenCompose(response -> {
             LoginDefaults found = response.value()
                     .map(text -> LoginDefaults.parse(version, text))
                     .orElse(null);
@@ -256,14 +272,15 @@ final class BackendFactory {
             boolean needsLogin = found != null && (found.runsInitConnect() || !found.autocommit());
             if (isCancelled(attempt)) {
                 backend.close();
-            } else if (needsLogin && reused && backend.route().local()) {
-                backend.close();
-                connect(attempt);
-            } else {
-                pendingRoute = null;
-                backends.add(backend);
-                initialize(backend, attempt, response, found);
+                return completedFuture(ABORTED);
             }
+            if (needsLogin && reused && backend.route().local()) {
+                backend.close();
+                return connect(attempt);
+            }
+            pending = null;
+            backends.add(backend);
+            return initialize(backend, attempt, response, found);
         });
     }
 
@@ -275,42 +292,38 @@ final class BackendFactory {
         return name.chars().allMatch(c -> c < 128) ? name : "";
     }
 
-    /** Cancels the pending attempt, which belongs to the previous user, and returns whether there was one. */
-    boolean cancel() {
-        boolean wasPending = pendingRoute != null;
-        pendingRoute = null;
-        return wasPending;
-    }
-
-    /**
-     * Cancels a pending attempt to reach a former leader, which may never respond, and returns whether there was one.
-     */
-    boolean cancelIfLeaderChanged(RoleView view) {
-        Backend.Route attempt = pendingRoute;
-        if (attempt != null
-                && attempt.role() == ConnectionRole.WRITER
-                && !SessionConnections.isCurrent(attempt, view)) {
-            return cancel();
+    /** Cancels the pending attempt, if there is one. Its result completes at once. */
+    void cancel() {
+        Attempt attempt = pending;
+        if (attempt != null) {
+            pending = null;
+            attempt.cancellation().complete(ABORTED);
         }
-        return false;
     }
 
-    private void initialize(
+    /** Cancels a pending attempt to reach a former leader, which may never respond. */
+    void cancelIfLeaderChanged(RoleView view) {
+        if (pending != null
+                && pending.route().role() == ConnectionRole.WRITER
+                && !SessionConnections.isCurrent(pending.route(), view)) {
+            cancel();
+        }
+    }
+
+    private CompletionStage<Result> initialize(
             Backend backend, Attempt attempt, InternalQuery.Result response, @Nullable LoginDefaults found) {
         LoginDefaults wanted = session.state().loginDefaults();
         Deque<String> setup = new ArrayDeque<>();
         if (found == null) { // With an expired password, a new session can still change that password.
             if (wanted != null
                     || response.error().filter(ProxyErrors::isPasswordExpired).isEmpty()) {
-                onSetupFailed(backend, response);
-                return;
+                return completedFuture(onSetupFailed(backend, response));
             }
         } else if (wanted == null) {
             session.state().adoptDefaults(found, response.status());
         } else if (attempt.login().principal().account().identity().isPresent()
                 && !found.account().equals(wanted.account())) {
-            refuse(backend, ProxyErrors.otherAccount(found.account(), wanted.account()));
-            return;
+            return completedFuture(refuse(backend, ProxyErrors.otherAccount(found.account(), wanted.account())));
         } else {
             setup.addAll(wanted.restoreVariables(found));
             wanted.restoreRoles(found).ifPresent(sql -> {
@@ -338,7 +351,7 @@ final class BackendFactory {
         } else { // A session reads locally only while its autocommit is on.
             setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(versionOf(backend)) + " = 1");
         }
-        setUp(backend, attempt, setup);
+        return setUp(backend, attempt, setup);
     }
 
     /** Returns the backend's own version, because the leader's engine differs from this node's during an upgrade. */
@@ -346,35 +359,30 @@ final class BackendFactory {
         return backend.handshake().greeting().serverVersion();
     }
 
-    private void refuse(Backend backend, ErrPacket error) {
+    private Result refuse(Backend backend, ErrPacket error) {
         backends.remove(backend);
         backend.close();
-        listener.openFailed(backend.route().role(), backend.channel().remoteAddress(), new SqlException(error));
+        return new Failed(backend.channel().remoteAddress(), new SqlException(error));
     }
 
-    private void setUp(Backend backend, Attempt attempt, Deque<String> statements) {
+    private CompletionStage<Result> setUp(Backend backend, Attempt attempt, Deque<String> statements) {
         String next = statements.poll();
         if (next == null) {
-            onReady(backend, attempt);
-            return;
+            addSettingsToPreamble(backend, attempt);
+            return completedFuture(OPENED);
         }
-        InternalQuery.run(backend, next).thenAccept(response -> {
-            if (response.error().isEmpty()) {
-                setUp(backend, attempt, statements);
-            } else {
-                onSetupFailed(backend, response);
-            }
-        });
+        return InternalQuery.run(backend, next)
+                .thenCompose(response -> response.error().isEmpty()
+                        ? setUp(backend, attempt, statements)
+                        : completedFuture(onSetupFailed(backend, response)));
     }
 
-    private void onSetupFailed(Backend backend, InternalQuery.Result response) {
-        ErrPacket error = response.error().orElseThrow();
-        if (response.isLost()) {
-            backends.remove(backend);
-            backend.close();
-            listener.lostWhileOpening();
-        } else {
-            refuse(backend, error); // For example, a reader fails if the engine's init_connect writes.
+    private Result onSetupFailed(Backend backend, InternalQuery.Result response) {
+        if (!response.isLost()) { // For example, a reader fails if the engine's init_connect writes.
+            return refuse(backend, response.error().orElseThrow());
         }
+        backends.remove(backend);
+        backend.close();
+        return ABORTED;
     }
 }

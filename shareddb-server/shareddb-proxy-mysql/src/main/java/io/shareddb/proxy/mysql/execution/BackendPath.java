@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.protocol.wire.CommandCode;
@@ -8,7 +7,7 @@ import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -33,22 +32,6 @@ abstract class BackendPath {
         this.events = events;
     }
 
-    /** Starts the next preparatory step for {@code request}. Returns false immediately if there is none. */
-    abstract boolean beginStep(
-            Execution execution, ClientCommand request, Backend backend, Execution.StepListener step);
-
-    /** Reloads stale definitions. Returns true if a step has begun. */
-    final boolean awaitPrograms(Execution.StepListener step) {
-        return session.clusterAccess()
-                .programs()
-                .filter(StoredPrograms::isStale)
-                .map(StoredPrograms::refresh)
-                .filter(refresh -> !refresh.isDone())
-                .map(refresh -> refresh.thenRunAsync(
-                        step::stepCompleted, session.channel().eventLoop()))
-                .isPresent();
-    }
-
     /** Called immediately before {@code request} is sent. Returns false if it was handled and must not be sent. */
     boolean beforeSend(ClientCommand request, Backend backend) {
         return true;
@@ -60,7 +43,7 @@ abstract class BackendPath {
         return session.cluster().transactions().map(EpochGeneration::current);
     }
 
-    /** Sends the command to {@code backend}, after {@link #beginStep} has returned false. */
+    /** Sends the command to {@code backend}, after all {@link ExecutionSteps}. */
     final void send(Execution execution, ClientCommand request, Backend backend) {
         ConnectionRole role = backend.route().role();
         if (request.prepared() != null && !translateStatementId(request, request.prepared(), backend)) {

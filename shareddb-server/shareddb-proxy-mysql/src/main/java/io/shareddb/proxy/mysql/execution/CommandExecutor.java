@@ -1,9 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.LongStatementCheck;
-import io.shareddb.proxy.mysql.command.LongStatement;
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.shareddb.engine.ReadEviction;
@@ -22,7 +18,12 @@ import io.shareddb.proxy.mysql.client.ClientConnection;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.LongStatement;
+import io.shareddb.proxy.mysql.command.LongStatementCheck;
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.policy.FailurePolicy;
+import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.StatementStatistics;
@@ -51,6 +52,7 @@ public final class CommandExecutor implements Backend.Owner {
     private final CommitAttribution attribution;
     private final Continuity continuity;
     private final ConnectionLossHandler lossHandler;
+    private final BackendOpener opener;
     private final ExecutionSteps steps;
     private final Shared shared;
     private boolean expectsFollowUp;
@@ -84,6 +86,9 @@ public final class CommandExecutor implements Backend.Owner {
         this.lossHandler =
                 new ConnectionLossHandler(session, shared.poisonQueries(), active, recorder, continuity, this::retry);
         ResponseEvents events = new ResponseEvents();
+        BackendFactory factory =
+                new BackendFactory(session, shared.pool(), shared.idleReaper(), shared.connector(), this);
+        this.opener = new BackendOpener(session, factory, shared.pool(), shared.idleReaper());
         this.steps = new ExecutionSteps(
                 session,
                 active,
@@ -91,10 +96,7 @@ public final class CommandExecutor implements Backend.Owner {
                 continuity,
                 new EnginePath(session, active, events, attribution, shared.gate(), shared.queries()),
                 new ForwardingPath(session, active, events, shared.poisonQueries()),
-                listener -> new BackendFactory(
-                        session, shared.pool(), shared.idleReaper(), shared.connector(), this, listener),
-                shared.pool(),
-                shared.idleReaper(),
+                opener,
                 shared.watermark());
     }
 
@@ -210,9 +212,19 @@ public final class CommandExecutor implements Backend.Owner {
         }
     }
 
-    /** Releases the backends if the session does not depend on them. */
+    /** Releases the backends if no command is in progress and they hold no state that the session needs. */
     public void releaseBackends() {
-        steps.releaseBackends();
+        SessionState state = session.state();
+        if (!steps.isIdle() || session.backends().all().isEmpty()) {
+            return;
+        }
+        boolean reading =
+                (state.isMultiplexable() || !state.deferred().isEmpty()) && steps.readState(this::releaseBackends);
+        if (!reading && state.isMultiplexable()) {
+            session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
+            session.backends().writer().ifPresent(state::onWriterLost);
+            session.backends().releaseAllTo(shared.pool(), state.variables());
+        }
     }
 
     /** Runs the deferred reads of a session that has been idle for long, so that a crash does not end it. */
@@ -258,7 +270,7 @@ public final class CommandExecutor implements Backend.Owner {
     /** Releases the backends and cancels any attempt to open one, because the session is being reset. */
     public void reset() {
         releaseOrCloseBackends(areBackendsReusable());
-        steps.reset();
+        opener.reset();
         attribution.reset();
     }
 

@@ -1,13 +1,13 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.DisplayedStatement;
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.origin.Origin;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.DisplayedStatement;
 import io.shareddb.proxy.mysql.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;

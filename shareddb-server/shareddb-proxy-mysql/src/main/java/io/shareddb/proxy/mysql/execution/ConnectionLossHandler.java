@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.Request;
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
+
 import io.shareddb.engine.ReadEviction;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
@@ -14,11 +14,15 @@ import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
+import io.shareddb.proxy.mysql.execution.StepResult.End;
 import io.shareddb.proxy.mysql.policy.FailurePolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.state.TrackedChanges;
@@ -61,11 +65,6 @@ final class ConnectionLossHandler {
         this.backends = session.backends();
     }
 
-    /** Returns whether {@link #reportLostState} must be called before the next command runs. */
-    boolean hasLostState() {
-        return engineLost || session.state().lost().any();
-    }
-
     /** Tells a peer at once that its session is over. The error also answers a command that is on its way. */
     void dismissIdlePeer() {
         if (session.isPeer()
@@ -78,38 +77,44 @@ final class ConnectionLossHandler {
         }
     }
 
-    /** Reports state that was lost with an earlier backend. Returns true if the request must not be sent now. */
-    boolean reportLostState(Execution execution) {
+    /** The step that reports state which was lost with an earlier backend, unless a replay can restore it. */
+    StepResult reportLostState(Execution execution) {
         Request request = execution.request();
         if (engineLost) {
-            if (request instanceof Request.Login || !request.hasResponse()) {
-                session.client().close();
-            } else {
-                session.client().refuseAndClose(ProxyErrors.notLeader());
-            }
-            return true;
+            return request instanceof Request.Login || !request.hasResponse()
+                    ? new End(session.client()::close)
+                    : closeWith(ProxyErrors.notLeader());
         }
         SessionState state = session.state();
         StateKind fatal = state.lost().fatal();
         if (fatal != null) {
-            session.client()
-                    .refuseAndClose(
-                            continuity.mayHaveWritten() ? ProxyErrors.outcomeUnknown() : ProxyErrors.stateLost(fatal));
-            return true;
+            return closeWith(continuity.mayHaveWritten() ? ProxyErrors.outcomeUnknown() : ProxyErrors.stateLost(fatal));
         }
         if (!state.lost().transactionLost() || request instanceof Request.Login || isPrepare(request)) {
-            return false;
+            return NEXT;
         }
         if (request.statement().kind() == Kind.ROLLBACK && state.commitsPlainly()) {
             state.lost().transactionLossReported();
-            return false;
+            return NEXT;
         }
         if (continuity.isReplayDue()) {
             execution.requireLeader();
-            return false;
+            return NEXT;
         }
-        awaitVerdict(execution, continuity.onTransactionLost(request));
-        return true;
+        return new End(() -> awaitVerdict(execution, continuity.onTransactionLost(request)));
+    }
+
+    private StepResult closeWith(ErrPacket error) {
+        return new End(() -> session.client().refuseAndClose(error));
+    }
+
+    /** The step that reports a rollback if the command's cursor or long data was lost with a backend. */
+    StepResult reportLostBackend(Execution execution) {
+        Backend required = execution.request().requiredBackend();
+        PreparedStatement prepared = execution.request().prepared();
+        return (required != null && !backends.contains(required)) || (prepared != null && prepared.isLongDataLost())
+                ? new End(() -> rollBack(execution))
+                : NEXT;
     }
 
     /**
@@ -117,6 +122,10 @@ final class ConnectionLossHandler {
      * because its next {@code BEGIN} would otherwise commit it.
      */
     void failUnsent(Execution execution, ErrPacket error) {
+        if (ProxyErrors.isConnectionLost(error)) {
+            disconnect(execution.request(), error);
+            return;
+        }
         Kind kind = execution.request().statement().kind();
         boolean ends = (kind == Kind.COMMIT || kind == Kind.ROLLBACK)
                 && session.state().inTransaction();
@@ -130,8 +139,16 @@ final class ConnectionLossHandler {
         }
     }
 
+    private void disconnect(Request request, ErrPacket error) {
+        if (request.large() || !request.hasResponse()) {
+            session.client().close(); // The client is not waiting for a response.
+        } else {
+            session.client().refuseAndClose(error);
+        }
+    }
+
     /** Fails a command that has not been sent with the rollback error, and ends any open transaction. */
-    void rollBack(Execution execution) {
+    private void rollBack(Execution execution) {
         execution.suspend();
         continuity.reset();
         session.state().abandonDeferredBegin();

@@ -1,7 +1,9 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.Request;
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
+import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
+import static io.shareddb.proxy.mysql.execution.StepResult.completed;
+
 import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.outcome.CommitTrace;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
@@ -14,6 +16,10 @@ import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
+import io.shareddb.proxy.mysql.execution.StepResult.Fail;
+import io.shareddb.proxy.mysql.execution.StepResult.Pending;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
@@ -62,55 +68,45 @@ final class Continuity {
         return journal.entries().retainedBytes();
     }
 
-    /** Starts a step that must precede {@code request}. Returns false if there is none. */
-    boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
-        if (session.isPeer() || backend.route().role() != ConnectionRole.WRITER) {
-            return false;
-        }
-        if (mayHaveWritten) {
-            proveReadOnly(request, backend, step);
-            return true;
-        }
+    /** The step that opens the client's transaction in a round trip of its own, if the command cannot carry it. */
+    StepResult sendDeferredBegin(Execution execution, ClientCommand command, Backend writer) {
         DeferredBegin begin = session.state().deferredBegin();
-        if (begin.isPending() && !(begin.isPendingOn(backend) && request.allowsPreamble())) {
-            sendBegin(begin, backend, step);
-            return true;
+        if (!begin.isPending() || (begin.isPendingOn(writer) && command.allowsPreamble())) {
+            return NEXT;
         }
+        Set<StateKind> diagnostics = Set.copyOf(writer.diagnostics()); // They already reflect the client's BEGIN.
+        return new Pending(InternalQuery.run(writer, DeferredBegin.SQL).thenCompose(result -> {
+            if (result.isLost()) {
+                return writer.disconnect().thenApply(closed -> RESTART);
+            }
+            if (result.error().isPresent()) {
+                return completed(new Fail(result.error().get()));
+            }
+            begin.clear();
+            journal.noteGeneration();
+            writer.diagnostics().addAll(diagnostics);
+            return completed(RESTART);
+        }));
+    }
+
+    /** The step that repeats a lost transaction, if a verdict has allowed that. */
+    StepResult replay(Execution execution, ClientCommand command, Backend writer) {
         if (!isReplayDue()) {
-            return wrapper.begin(execution, request, backend, step);
+            return NEXT;
         }
         replayDue = false;
         SessionState state = session.state();
-        journal.replay(backend).thenAccept(failure -> {
+        return StepResult.restartAfter(journal.replay(writer).thenAccept(failure -> {
             if (failure.isPresent()) {
                 journal.entries().abandon(failure.get());
-                if (session.backends().contains(backend)) {
-                    owner.lost(backend);
+                if (session.backends().contains(writer)) {
+                    owner.lost(writer);
                 }
             } else {
                 state.lost().transactionLossReported();
                 session.metrics().failovers().recordReplayed();
             }
-            step.stepCompleted();
-        });
-        return true;
-    }
-
-    /** Opens the client's transaction in a round trip of its own. */
-    private void sendBegin(DeferredBegin begin, Backend backend, Execution.StepListener step) {
-        Set<StateKind> diagnostics = Set.copyOf(backend.diagnostics()); // They already reflect the client's BEGIN.
-        InternalQuery.run(backend, DeferredBegin.SQL).thenAccept(result -> {
-            if (result.isLost()) {
-                backend.channel().close().addListener(closed -> step.stepCompleted());
-            } else if (result.error().isPresent()) {
-                step.stepFailed(result.error().get());
-            } else {
-                begin.clear();
-                journal.noteGeneration();
-                backend.diagnostics().addAll(diagnostics);
-                step.stepCompleted();
-            }
-        });
+        }));
     }
 
     /** Returns whether the lost transaction is replayed as soon as the session has a connection to the leader. */
@@ -269,11 +265,17 @@ final class Continuity {
         return mayHaveWritten;
     }
 
-    /** Prepares the read in a read-only transaction, which fails if any of its views or functions can write. */
-    private void proveReadOnly(ClientCommand request, Backend backend, Execution.StepListener step) {
+    /**
+     * The step that precedes the repetition of an interrupted read. It prepares the read in a read-only transaction,
+     * which fails if any of its views or functions can write.
+     */
+    StepResult proveReadOnly(Execution execution, ClientCommand command, Backend backend) {
+        if (!mayHaveWritten) {
+            return NEXT;
+        }
         backend.markNotReusable();
-        byte[] sql = request.executedText().getBytes(StandardCharsets.ISO_8859_1);
-        InternalQuery.run(backend, "START TRANSACTION READ ONLY")
+        byte[] sql = command.executedText().getBytes(StandardCharsets.ISO_8859_1);
+        return new Pending(InternalQuery.run(backend, "START TRANSACTION READ ONLY")
                 .thenCompose(begun -> begun.error().isPresent()
                         ? CompletableFuture.completedFuture(begun)
                         : InternalQuery.prepare(backend, sql))
@@ -284,9 +286,12 @@ final class Continuity {
                     backend.closeOnServer(prepared.statementId());
                     return InternalQuery.run(backend, "ROLLBACK AND NO CHAIN NO RELEASE");
                 })
-                .thenAccept(result -> result.error().ifPresentOrElse(step::stepFailed, () -> {
+                .thenApply(result -> {
+                    if (result.error().isPresent()) {
+                        return new Fail(result.error().get());
+                    }
                     mayHaveWritten = false;
-                    step.stepCompleted();
+                    return RESTART;
                 }));
     }
 

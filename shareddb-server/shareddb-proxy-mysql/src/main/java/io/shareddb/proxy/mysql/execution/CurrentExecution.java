@@ -1,13 +1,13 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.DisplayedStatement;
-import io.shareddb.proxy.mysql.command.LongStatement;
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.client.ClientConnection;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.DisplayedStatement;
+import io.shareddb.proxy.mysql.command.LongStatement;
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

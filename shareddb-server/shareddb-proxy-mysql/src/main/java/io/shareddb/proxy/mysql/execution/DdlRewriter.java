@@ -1,6 +1,9 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
+import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
+import static io.shareddb.proxy.mysql.execution.StepResult.completed;
+
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
@@ -14,7 +17,11 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
-import io.shareddb.proxy.mysql.cluster.EngineCache;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.execution.StepResult.Fail;
+import io.shareddb.proxy.mysql.execution.StepResult.Outcome;
+import io.shareddb.proxy.mysql.execution.StepResult.Pending;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.SessionState;
@@ -22,6 +29,8 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Rewrites DDL on the leader so that it has the same result on every engine. Statements from clients of other nodes
@@ -31,85 +40,91 @@ final class DdlRewriter {
     private static final Refusal UNDER_LOCK_TABLES =
             new Refusal("this ALTER TABLE under LOCK TABLES", "it needs its own lock; send UNLOCK TABLES first");
 
-    private final EngineCache engine;
     private final Execution execution;
-    private final Execution.StepListener step;
+    private final ClientCommand request;
+    private final Backend backend;
+    private final SessionState state;
+    private final DdlDialect dialect;
+    private final String sql;
 
-    DdlRewriter(EngineCache engine, Execution execution, Execution.StepListener step) {
+    private DdlRewriter(
+            Execution execution,
+            ClientCommand request,
+            Backend backend,
+            SessionState state,
+            DdlDialect dialect,
+            String sql) {
         this.execution = execution;
-        this.engine = engine;
-        this.step = step;
+        this.request = request;
+        this.backend = backend;
+        this.state = state;
+        this.dialect = dialect;
+        this.sql = sql;
     }
 
-    /**
-     * Starts rewriting {@code request} if it is DDL that needs it. Returns false if the request can be sent unchanged.
-     */
-    boolean begin(Backend backend, ClientCommand request, SessionState state) {
-        ByteBuf packet = request.packet();
-        if (packet == null || request.isRewritten()) {
-            return false;
+    /** The step that rewrites {@code command}, if it is DDL that needs it. */
+    static StepResult run(Session session, Execution execution, ClientCommand command, Backend writer) {
+        ByteBuf packet = command.packet();
+        if (packet == null || command.isRewritten() || !mayBeDdl(command)) {
+            return NEXT;
         }
-        Optional<DdlDialect> dialect =
-                engine.lastKnown().map(localEngine -> localEngine.flavor().ddl());
+        SessionState state = session.state();
+        Optional<DdlDialect> dialect = session.engine()
+                .lastKnown()
+                .map(localEngine -> localEngine.flavor().ddl());
         Optional<String> text = StatementText.of(
-                        packet, Packets.HEADER_BYTES, backend.handshake().capabilities())
+                        packet, Packets.HEADER_BYTES, writer.handshake().capabilities())
                 .map(state.charset()::markTrailingBytes);
         if (dialect.isEmpty() || text.isEmpty() || !dialect.get().appliesTo(text.get())) {
-            return false;
+            return NEXT;
         }
-        String sql = text.get();
-        boolean backslashEscapes = state.backslashEscapes();
-        String lookupSql;
-        try {
-            lookupSql = ClientCharset.unmarkTrailingBytes(dialect.get().contextQuery(sql, backslashEscapes));
-            TextTooLargeException.check(lookupSql);
-        } catch (TextTooLargeException e) {
-            step.stepFailed(ProxyErrors.refused(ProxyErrors.tooLarge(e)));
-            return true;
-        }
-        backend.diagnostics().clear();
-        InternalQuery.run(backend, lookupSql).thenAccept(lookupResult -> {
-            if (lookupResult.isLost() || request.packet() == null) { // A request without a packet has timed out.
-                step.stepCompleted();
-            } else if (lookupResult.error().isPresent()) {
-                step.stepFailed(lookupResult.error().get());
-            } else {
-                RewriteResult result =
-                        rewrite(dialect.get(), sql, lookupResult.value().orElse(""), state);
-                Runnable withoutSteps = () -> apply(request, state, sql, rewrite(dialect.get(), sql, "", state));
-                if (result.preparation().isEmpty()) {
-                    apply(request, state, sql, result);
-                } else if (mayRunSteps(request, state)) {
-                    request.cleanup(cleanupOf(result), true);
-                    prepare(
-                            backend,
-                            request,
-                            result.preparation().iterator(),
-                            () -> apply(request, state, sql, result),
-                            withoutSteps);
-                } else {
-                    withoutSteps.run();
-                }
-            }
-        });
-        return true;
+        return new DdlRewriter(execution, command, writer, state, dialect.get(), text.get()).lookUpContext();
     }
 
-    private static RewriteResult rewrite(DdlDialect dialect, String sql, String lookupResult, SessionState state) {
+    private StepResult lookUpContext() {
+        String lookupSql;
         try {
-            return dialect.rewrite(sql, state.backslashEscapes(), lookupResult, name -> isTemporaryTable(state, name));
+            lookupSql = ClientCharset.unmarkTrailingBytes(dialect.contextQuery(sql, state.backslashEscapes()));
+            TextTooLargeException.check(lookupSql);
+        } catch (TextTooLargeException e) {
+            return new Fail(ProxyErrors.refused(ProxyErrors.tooLarge(e)));
+        }
+        backend.diagnostics().clear();
+        return new Pending(InternalQuery.run(backend, lookupSql).thenCompose(this::onContext));
+    }
+
+    private CompletionStage<Outcome> onContext(InternalQuery.Result context) {
+        if (context.isLost() || request.packet() == null) { // A request without a packet has timed out.
+            return completed(RESTART);
+        }
+        if (context.error().isPresent()) {
+            return completed(new Fail(context.error().get()));
+        }
+        RewriteResult result = rewrite(context.value().orElse(""));
+        if (result.preparation().isEmpty()) {
+            return completed(apply(result));
+        }
+        if (!mayPrepare()) {
+            return completed(applyWithoutPreparation());
+        }
+        request.cleanup(cleanupOf(result), true);
+        return prepare(result, result.preparation().iterator());
+    }
+
+    private RewriteResult rewrite(String lookupResult) {
+        try {
+            return dialect.rewrite(sql, state.backslashEscapes(), lookupResult, this::isTemporaryTable);
         } catch (TextTooLargeException e) {
             return new RewriteResult(sql, List.of(), Optional.of(ProxyErrors.tooLarge(e)));
         }
     }
 
-    private static boolean isTemporaryTable(SessionState state, String markedName) {
+    private boolean isTemporaryTable(String markedName) {
         return state.pins()
                 .isTemporaryTable(state.charset().hideTrailingBytes(ClientCharset.unmarkTrailingBytes(markedName)));
     }
 
-    /** Returns whether {@link #begin} must be called for {@code request}. */
-    static boolean mayBeDdl(ClientCommand request) {
+    private static boolean mayBeDdl(ClientCommand request) {
         Statement prepared = request.statementToPrepare();
         return switch (request.command()) {
             case CommandCode.QUERY -> mayBeDdl(request.statement());
@@ -123,67 +138,63 @@ final class DdlRewriter {
         return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.MAINTENANCE;
     }
 
-    /** A step would release the client's locks, or commit a transaction that a failover could then replay. */
-    private static boolean mayRunSteps(ClientCommand request, SessionState state) {
+    /** A preparation would release the client's locks, or commit a transaction that a failover could then replay. */
+    private boolean mayPrepare() {
         return request.command() == CommandCode.QUERY
                 && !state.inTransaction()
                 && !state.pins().isPinnedBy(StateKind.TABLE_LOCK);
     }
 
-    private void apply(ClientCommand request, SessionState state, String sql, RewriteResult result) {
+    private Outcome applyWithoutPreparation() {
+        return apply(rewrite(""));
+    }
+
+    private Outcome apply(RewriteResult result) {
         Optional<Refusal> refusal = result.takesLocks() && state.pins().isPinnedBy(StateKind.TABLE_LOCK)
                 ? Optional.of(UNDER_LOCK_TABLES)
                 : result.refusal();
         if (refusal.isPresent()) {
-            step.stepFailed(ProxyErrors.refused(refusal.get()));
-            return;
+            return new Fail(ProxyErrors.refused(refusal.get()));
         }
         if (request.packet() != null) {
             request.cleanup(cleanupOf(result), !result.preparation().isEmpty());
             request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(result.sql()));
         }
-        step.stepCompleted();
+        return RESTART;
     }
 
     private static List<String> cleanupOf(RewriteResult result) {
         return result.cleanup().stream().map(ClientCharset::unmarkTrailingBytes).toList();
     }
 
-    /** Runs the steps and then {@code done}, or {@code denied} if the account lacks a privilege for one of them. */
-    private void prepare(
-            Backend backend,
-            ClientCommand request,
-            Iterator<RewriteResult.Step> steps,
-            Runnable done,
-            Runnable denied) {
+    /** Runs the remaining statements of the preparation. It is given up if the account lacks a privilege for one. */
+    private CompletionStage<Outcome> prepare(RewriteResult result, Iterator<RewriteResult.Step> remaining) {
         if (request.packet() == null) {
-            cleanUp(backend, request.cleanup().iterator(), step::stepCompleted);
-            return;
+            return cleanUp().thenApply(done -> RESTART);
         }
-        if (!steps.hasNext()) {
-            done.run();
-            return;
+        if (!remaining.hasNext()) {
+            return completed(apply(result));
         }
-        execution.stopTimer(); // A step takes as long as the table needs.
-        RewriteResult.Step next = steps.next();
-        InternalQuery.run(backend, ClientCharset.unmarkTrailingBytes(next.sql()))
-                .thenAccept(result -> {
-                    ErrPacket error = result.error().orElse(null);
+        execution.stopTimer(); // A statement takes as long as the table needs.
+        RewriteResult.Step next = remaining.next();
+        return InternalQuery.run(backend, ClientCharset.unmarkTrailingBytes(next.sql()))
+                .thenCompose(response -> {
+                    ErrPacket error = response.error().orElse(null);
                     if (error == null || next.expectedErrors().contains(error.number())) {
-                        prepare(backend, request, steps, done, denied);
-                    } else if (EngineErrors.ACCESS_DENIED.contains(error.number())) {
-                        cleanUp(backend, request.cleanup().iterator(), denied);
-                    } else {
-                        cleanUp(backend, request.cleanup().iterator(), () -> step.stepFailed(error));
+                        return prepare(result, remaining);
                     }
+                    boolean denied = EngineErrors.ACCESS_DENIED.contains(error.number());
+                    return cleanUp().thenApply(done -> denied ? applyWithoutPreparation() : new Fail(error));
                 });
     }
 
-    private static void cleanUp(Backend backend, Iterator<String> statements, Runnable done) {
-        if (statements.hasNext() && backend.isOpen()) {
-            InternalQuery.run(backend, statements.next()).thenRun(() -> cleanUp(backend, statements, done));
-        } else {
-            done.run();
+    private CompletionStage<?> cleanUp() {
+        CompletionStage<InternalQuery.Result> previous = CompletableFuture.completedFuture(InternalQuery.Result.LOST);
+        for (String statement : request.cleanup()) {
+            previous = previous.thenCompose(result -> backend.isOpen()
+                    ? InternalQuery.run(backend, statement)
+                    : CompletableFuture.completedFuture(result));
         }
+        return previous;
     }
 }

@@ -1,7 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.Request;
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
 import static io.shareddb.proxy.mysql.sql.StateKind.DATABASE;
 import static io.shareddb.proxy.mysql.sql.StateKind.FOUND_ROWS;
 import static io.shareddb.proxy.mysql.sql.StateKind.ROW_COUNT;
@@ -17,6 +16,8 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StateUsage;
@@ -129,22 +130,21 @@ public final class Diagnostics {
                 && command.reads(session, StateUsage.DIAGNOSTICS).isEmpty();
     }
 
-    /** Clears warnings that the session has left behind on {@code backend}. Returns true if a step has begun. */
-    static boolean beginStep(Session session, ClientCommand command, Backend backend, Runnable onCleared) {
+    /** The step that clears the warnings which the session has left behind on {@code backend}. */
+    static StepResult clearWarnings(Session session, ClientCommand command, Backend backend) {
         if (session.state().warnings() != null
                 || !backend.mayListWarnings()
                 || !command.hasResponse()
                 || (replacesWarnings(session, command, backend)
                         && command.reads(session, Set.of(WARNINGS)).isEmpty())) {
-            return false;
+            return NEXT;
         }
         backend.diagnostics().clear();
-        InternalQuery.run(backend, CLEARING_QUERY).thenAccept(result -> {
-            backend.mayListWarnings(false);
-            result.error().ifPresent(error -> session.state().warnings(NOTICE));
-            onCleared.run();
-        });
-        return true;
+        return StepResult.restartAfter(
+                InternalQuery.run(backend, CLEARING_QUERY).thenAccept(result -> {
+                    backend.mayListWarnings(false);
+                    result.error().ifPresent(error -> session.state().warnings(NOTICE));
+                }));
     }
 
     /** Answers or refuses {@code command} if it reads a value that {@code backend} lacks. Returns true if so. */

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.capability.Capability;
@@ -12,6 +11,7 @@ import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.policy.CommitPolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.Statement;

@@ -1,13 +1,13 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.Request;
 import io.netty.channel.EventLoop;
-import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.stats.SessionActivity;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -18,30 +18,33 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One forwarded command, from its arrival to its response. It owns the request, the phase, the deadline, the routing
- * constraints and the {@link ResponseListener}. {@link ExecutionSteps} advance it until it is sent. A step that
- * completes late finds the execution no longer {@linkplain #isWaiting waiting}, and its result is dropped. Event loop
- * only, except for {@link #inFlight}.
+ * One command that needs a backend, from its arrival to its response. It owns the request, its progress, its deadline
+ * and its routing constraints. Event loop only, except for {@link #inFlight}.
+ *
+ * <pre>
+ * Waiting ⇄ Sent → Tracking → Done      A lost or refused command is Waiting again.
+ * Waiting ⇄ Resolving                   A command can be cancelled in any state.
+ * </pre>
  */
 public final class Execution {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The phases in their usual order. A command returns to {@code ROUTING} after each step and before a retry. */
-    public enum Phase {
-        /** The command waits for a leader, an engine or a read index. */
-        ROUTING,
-        CONNECTING,
-        /** The backend receives the session's settings, or catches up with the session's writes. */
-        SYNCING,
-        /** The backend has the command, and its response goes to the client. */
-        STREAMING,
-        /** The answer waits for the log, which confirms a commit or proves the outcome of an interrupted command. */
-        AWAITING_COMMIT,
-        /** The response is complete, and the proxy reads back the session state. */
-        TRACKING,
-        /** The response was sent, or the command was cancelled. */
-        DONE
-    }
+    private sealed interface Progress {}
+
+    /** The {@link ExecutionSteps} take the command to a backend. */
+    private record Waiting() implements Progress {}
+
+    /** A backend has the command, and its response goes to the client. */
+    private record Sent(ResponseListener response) implements Progress {}
+
+    /** The command or its transaction was lost, and must not be sent before the log has shown its outcome. */
+    private record Resolving() implements Progress {}
+
+    /** The response is complete, and the proxy reads back the session state. */
+    private record Tracking() implements Progress {}
+
+    /** The response was sent, or the command was cancelled. */
+    private record Done() implements Progress {}
 
     /** The progress of a commit's marker. */
     enum Tracing {
@@ -52,16 +55,9 @@ public final class Execution {
         REFUSED
     }
 
-    /** Receives the result of a step that did not complete immediately. */
-    interface StepListener {
-        void stepCompleted();
-
-        void stepFailed(ErrPacket error);
-    }
-
     /** Receives the timer's events while the command waits to be sent. */
     interface Listener {
-        void poll(Execution execution);
+        void poll();
 
         void expired(Execution execution, Duration waited);
     }
@@ -71,8 +67,7 @@ public final class Execution {
     private final SwitchoverHold hold = new SwitchoverHold();
     private final Set<StateKind> provenValues = EnumSet.noneOf(StateKind.class);
     private long startNanos;
-    private Phase phase = Phase.ROUTING;
-    private volatile @Nullable ResponseListener inFlight; // Monitoring reads its age from other threads.
+    private volatile Progress progress = new Waiting(); // Monitoring reads the age of a response from other threads.
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable LongAdder waiters; // Counts this command while the timer runs.
     private boolean requiresLeader;
@@ -96,9 +91,15 @@ public final class Execution {
         return request;
     }
 
-    public Phase phase() {
-        ResponseListener response = inFlight;
-        return response != null && response.isHeld() ? Phase.AWAITING_COMMIT : phase;
+    /** Returns the progress as the list of sessions shows it. */
+    public SessionActivity.Phase activity() {
+        if (progress instanceof Sent sent) {
+            return sent.response().isHeld() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
+        }
+        if (isResolving()) {
+            return SessionActivity.Phase.WAITING_FOR_LOG;
+        }
+        return isWaiting() ? SessionActivity.Phase.WAITING_FOR_NODE : SessionActivity.Phase.IDLE;
     }
 
     SwitchoverHold hold() {
@@ -121,61 +122,65 @@ public final class Execution {
 
     /** Returns whether the command still has to be sent. */
     boolean isWaiting() {
-        return phase == Phase.ROUTING || phase == Phase.CONNECTING || phase == Phase.SYNCING;
+        return progress instanceof Waiting;
     }
 
-    /** Returns whether the command is waiting to be sent or is executing on a backend. */
+    /** Returns whether the command is {@linkplain #suspend suspended}. */
+    boolean isResolving() {
+        return progress instanceof Resolving;
+    }
+
+    /** Returns whether the command has no complete response yet. */
     boolean isOpen() {
-        return phase != Phase.TRACKING && phase != Phase.DONE;
+        return !(progress instanceof Tracking || progress instanceof Done);
     }
 
+    /** Returns the response while a backend executes the command, and otherwise null. */
     public @Nullable ResponseListener inFlight() {
-        return inFlight;
+        return progress instanceof Sent sent ? sent.response() : null;
     }
 
-    /** Enters one of the phases before sending. Has no effect once the command was sent or cancelled. */
-    void enterPhase(Phase next) {
-        if (isWaiting()) {
-            phase = next;
-        }
-    }
-
-    /** Records that a backend is executing the command. */
+    /** Records that a backend is executing the command, which must be waiting. */
     void markSent(ResponseListener response) {
-        phase = Phase.STREAMING;
-        inFlight = response;
+        change(Waiting.class, new Sent(response));
     }
 
     /** Detaches from the response. Late events of that response are dropped, and the command may be sent again. */
     void detachResponse() {
-        ResponseListener response = inFlight;
-        if (response != null) {
-            inFlight = null;
-            response.detach();
-            phase = Phase.ROUTING;
+        if (progress instanceof Sent sent) {
+            progress = new Waiting();
+            sent.response().detach();
         }
     }
 
-    /** Keeps an interrupted command from being sent until {@link #resume} is called. */
+    /** Keeps a waiting command from being sent until {@link #resume} is called. */
     void suspend() {
         stopTimer();
-        phase = Phase.AWAITING_COMMIT;
+        change(Waiting.class, new Resolving());
     }
 
     void resume() {
-        phase = Phase.ROUTING;
+        change(Resolving.class, new Waiting());
+    }
+
+    private void change(Class<? extends Progress> expected, Progress next) {
+        if (!expected.isInstance(progress)) {
+            throw new IllegalStateException("progress: " + progress + " (expected: " + expected.getSimpleName() + ")");
+        }
+        progress = next;
     }
 
     /** Records that the response is complete. The command is never sent again. */
     void beginTracking() {
-        phase = Phase.TRACKING;
+        detachResponse();
+        progress = new Tracking();
     }
 
-    /** Ends the execution in any phase, and releases its packet. Idempotent. */
+    /** Ends the execution in any state, and releases its packet. Idempotent. */
     void end() {
         stopTimer();
         detachResponse();
-        phase = Phase.DONE;
+        progress = new Done();
         request.release();
     }
 
@@ -205,7 +210,7 @@ public final class Execution {
         if (nanoTime.getAsLong() - startNanos >= timeout.toNanos()) {
             listener.expired(this, timeout);
         } else {
-            listener.poll(this);
+            listener.poll();
         }
     }
 

@@ -1,58 +1,51 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.Request;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
+import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
+import static io.shareddb.proxy.mysql.execution.StepResult.WAIT;
+
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.io.FailureText;
-import io.shareddb.log.transport.MemberAddress;
+import io.shareddb.log.io.Failures;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
-import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.proxy.mysql.auth.Authentication;
-import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
-import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
-import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Request;
+import io.shareddb.proxy.mysql.execution.StepResult.End;
+import io.shareddb.proxy.mysql.execution.StepResult.Fail;
+import io.shareddb.proxy.mysql.execution.StepResult.Pending;
 import io.shareddb.proxy.mysql.state.DeferredReads;
-import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionConnections;
-import io.shareddb.proxy.mysql.state.SessionSettings;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
-import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps that take the current {@link Execution} to a backend: routing, connecting, synchronizing the backend with
- * the session, and sending on a {@link BackendPath}. {@link #advance} runs after each event until the
- * command is sent, and reads the node's role again each time. Event loop only.
+ * Takes a session's current command to a backend. The constructor lists all steps in their order, and the last one
+ * sends the command. Event loop only.
+ *
+ * <p>Each pass over the list reads the node's role again, and ends at the first step that has work to do. After that
+ * work, another pass begins, so a step must have nothing to do once it has succeeded. Only one step of a session runs
+ * at a time. It may outlive its command, and then delays the next one.
  */
-final class ExecutionSteps implements BackendFactory.Listener, Execution.Listener, Execution.StepListener {
+final class ExecutionSteps implements Execution.Listener {
     private static final Logger log = LoggerFactory.getLogger(ExecutionSteps.class);
-    private static final long RETRY_MILLIS = 50;
-    private static final int MAX_RETRY_FACTOR = 4;
-
-    /**
-     * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
-     * learn of the new leader before the former one has responded that it did not execute the write.
-     */
-    private static final Duration FORMER_LEADER_GRACE = Duration.ofSeconds(1);
 
     private final Session session;
     private final CurrentExecution active;
@@ -60,37 +53,56 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private final Continuity continuity;
     private final BackendPath enginePath;
     private final BackendPath forwardingPath;
-    private final BackendPool pool;
-    private final IdleReaper idleReaper;
+    private final BackendOpener opener;
     private final SessionConnections backends;
-    private final EventLoop loop;
-    private final BackendSelector backendSelector;
-    private final BackendFactory backendFactory;
-
+    private final BackendDrain drain;
+    private final BackendSelector selector;
     private final ReadGate readGate;
-    private final SessionSync sessionSync;
-    private @Nullable ScheduledFuture<?> retryTimer;
-    private @Nullable Execution stepExecution; // The command whose step is in progress.
-    private int connectFailures;
-    private @Nullable Throwable engineFailure; // The last of those failures, if it was at the local engine.
-    private @Nullable ErrPacket connectionLimitError; // Set while the server has no free connection.
-    private boolean stepPending; // A pending operation will call advance again.
+    private final List<Step> steps;
+    private boolean stepRunning;
 
-    /**
-     * Creates the steps of a session.
-     *
-     * @param newBackendFactory creates the session's factory, which reports to the given listener
-     */
+    private interface Step {
+        StepResult run(Pass pass);
+    }
+
+    /** A step that concerns only a client's command, on the backend that will execute it. */
+    private interface CommandStep {
+        StepResult run(Execution execution, ClientCommand command, Backend backend);
+    }
+
+    /** One pass over the steps. The first steps choose the role and the backend. */
+    private static final class Pass {
+        final Execution execution;
+        final RoleView view;
+
+        @Nullable
+        ConnectionRole role; // Null while the command must wait.
+
+        @Nullable
+        Backend backend;
+
+        Pass(Execution execution, RoleView view) {
+            this.execution = execution;
+            this.view = view;
+        }
+
+        ConnectionRole role() {
+            return Objects.requireNonNull(role);
+        }
+
+        Backend backend() {
+            return Objects.requireNonNull(backend);
+        }
+    }
+
     ExecutionSteps(
             Session session,
             CurrentExecution active,
             ConnectionLossHandler lossHandler,
             Continuity continuity,
-            BackendPath enginePath,
-            BackendPath forwardingPath,
-            Function<BackendFactory.Listener, BackendFactory> newBackendFactory,
-            BackendPool pool,
-            IdleReaper idleReaper,
+            EnginePath enginePath,
+            ForwardingPath forwardingPath,
+            BackendOpener opener,
             AppliedWatermark watermark) {
         this.session = session;
         this.active = active;
@@ -98,147 +110,275 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         this.continuity = continuity;
         this.enginePath = enginePath;
         this.forwardingPath = forwardingPath;
-        this.pool = pool;
-        this.idleReaper = idleReaper;
+        this.opener = opener;
         this.backends = session.backends();
-        this.loop = session.channel().eventLoop();
-        this.backendSelector = new BackendSelector(session);
-        this.backendFactory = newBackendFactory.apply(this);
-        this.readGate = new ReadGate(session, watermark, this::stepCompleted);
-        this.sessionSync = new SessionSync(readGate, this);
+        this.drain = new BackendDrain(session, active, lossHandler);
+        this.selector = new BackendSelector(session);
+        this.readGate = new ReadGate(session, watermark);
+        SessionSync sync = new SessionSync(session, readGate);
+        ProgramSteps programs = new ProgramSteps(session);
+        this.steps = List.of(
+                // Choose a backend.
+                this::leaveFormerLeader,
+                pass -> lossHandler.reportLostState(pass.execution),
+                pass -> lossHandler.reportLostBackend(pass.execution),
+                this::selectRole,
+                this::readDeferredValues,
+                this::awaitRole,
+                this::fetchReadIndex,
+                this::checkRefusals,
+                this::openBackend,
+                // Give it the session's state.
+                unlessContinuation(sync::sendPreamble),
+                unlessContinuation(sync::awaitWrites),
+                unlessContinuation(sync::replaySettings),
+                unlessContinuation(sync::selectDatabase),
+                unlessContinuation(sync::prepareStatement),
+                // Give it the session's transaction.
+                onWriter(continuity::proveReadOnly),
+                onWriter(continuity::sendDeferredBegin),
+                onWriter(continuity::replay),
+                onLeadersProxy(continuity.wrapper()::begin),
+                onAny((execution, command, backend) -> Diagnostics.clearWarnings(session, command, backend)),
+                // Check the command.
+                onReader(programs::checkRead),
+                onLeadersProxy(programs::awaitDefinitions),
+                onLeadersProxy(programs::reportMissingCounts),
+                onLeadersEngine((execution, command, backend) -> HazardStep.run(session, command, backend)),
+                onLeadersEngine((execution, command, backend) -> DdlRewriter.run(session, execution, command, backend)),
+                onLeadersEngine(programs::requireDefinitions),
+                onLeadersEngine(programs::predictEffects),
+                onLeadersEngine(programs::proveLostValues),
+                onLeadersEngine(enginePath::writeMarker),
+                this::send);
     }
 
-    /** Takes the next step toward sending the current command. */
+    private static Step unlessContinuation(BiFunction<Execution, Backend, StepResult> step) {
+        return pass -> pass.execution.request().isContinuation() ? NEXT : step.apply(pass.execution, pass.backend());
+    }
+
+    private static Step onAny(CommandStep step) {
+        return on(route -> true, step);
+    }
+
+    private static Step onReader(CommandStep step) {
+        return on(route -> route.role() == ConnectionRole.READER, step);
+    }
+
+    private static Step onWriter(CommandStep step) {
+        return on(route -> route.role() == ConnectionRole.WRITER, step);
+    }
+
+    private static Step onLeadersEngine(CommandStep step) {
+        return on(route -> route.role() == ConnectionRole.WRITER && route.local(), step);
+    }
+
+    private static Step onLeadersProxy(CommandStep step) {
+        return on(route -> !route.local(), step);
+    }
+
+    private static Step on(Predicate<Backend.Route> applies, CommandStep step) {
+        return pass -> pass.execution.request() instanceof ClientCommand command
+                        && applies.test(pass.backend().route())
+                ? step.run(pass.execution, command, pass.backend())
+                : NEXT;
+    }
+
+    // The loop.
+
+    /** Runs the steps of the current command, if that waits to be sent. Any event of the session may call this. */
     void advance() {
         Execution execution = active.execution();
         if (session.isClosed() || execution == null || !execution.isWaiting()) {
             return;
         }
-        Request request = execution.request();
-        if (stepPending) {
+        if (stepRunning) {
             startTimer(execution); // An earlier command's step may never complete.
             return;
         }
-        execution.enterPhase(Execution.Phase.ROUTING);
-        RoleView view = session.cluster().role();
-        closeStaleBackends(view);
-        if (backends.staleWriter(view).isPresent()) { // Its handover is on the way.
-            startTimer(execution);
-            return;
-        }
-        if (lossHandler.hasLostState() && lossHandler.reportLostState(execution)) {
-            return;
-        }
-        Backend requiredBackend = request.requiredBackend();
-        PreparedStatement prepared = request.prepared();
-        if ((requiredBackend != null && !backends.contains(requiredBackend))
-                || (prepared != null && prepared.isLongDataLost())) {
-            lossHandler.rollBack(execution); // A cursor or long data was lost with the backend.
-            return;
-        }
-        ConnectionRole role = requiredBackend == null
-                ? backendSelector.select(view, execution)
-                : requiredBackend.route().role();
-        DeferredReads deferred = session.state().deferred();
-        if (!deferred.isEmpty()
-                && (role == null
-                        || !deferred.needs(backends.get(role))
-                        || deferred.isFull()
-                        || Diagnostics.allowsQueriesBefore(session, request))) {
-            stepPending = true;
-            startTimer(execution);
-            deferred.readAll(this::stepCompleted);
-            return;
-        }
-        Backend backend = role == null ? null : closeIfDatabaseDropped(backends.get(role));
-        if (role == null) {
-            if (session.isPeer() && !view.switching()) {
-                active.fail(ProxyErrors.notLeader()); // The forwarding proxy can find the current leader.
+        stepRunning = true;
+        try {
+            StepResult result = runSteps(new Pass(execution, session.cluster().role()));
+            if (result instanceof Pending pending) {
+                await(execution, pending, () -> {});
             } else {
-                startTimer(execution);
+                onStepEnded(execution, result);
             }
-            return;
+        } catch (RuntimeException e) {
+            abort(e);
         }
-        if (readGate.needsReadIndex(execution, session.state(), view.writable(), session.isPeer())) {
-            fetchReadIndex(view, execution);
-            return;
+    }
+
+    private StepResult runSteps(Pass pass) {
+        for (Step step : steps) {
+            StepResult result = step.run(pass);
+            if (!(result instanceof StepResult.Next)) {
+                return result;
+            }
         }
-        // Check only once, because a second call could return a different result.
-        Optional<ErrPacket> refusal = checkRefusal(role, view, execution);
-        if (refusal.isPresent()) {
-            lossHandler.failUnsent(execution, refusal.get());
-        } else if (backend == null) {
-            openBackend(role, view, execution);
-        } else if (!backend.channel().isActive()) { // Nothing was sent yet, so another backend can be used.
-            lossHandler.onBackendLost(backend);
+        throw new IllegalStateException("no step has sent the command");
+    }
+
+    /** Acts on the outcome of a step, and then runs {@code done}. {@code owner} is null for a step between commands. */
+    private void await(@Nullable Execution owner, Pending step, Runnable done) {
+        var unused = step.outcome()
+                .thenAccept(outcome -> {
+                    onStepEnded(owner, outcome);
+                    done.run();
+                })
+                .exceptionally(failure -> {
+                    abort(Failures.unwrap(failure));
+                    return null;
+                });
+    }
+
+    private void onStepEnded(@Nullable Execution owner, StepResult result) {
+        stepRunning = false;
+        if (owner == null || !owner.isWaiting() || result instanceof StepResult.Restart) {
             advance();
+        } else if (result instanceof Fail failure) {
+            lossHandler.failUnsent(owner, failure.error());
+        } else if (result instanceof End end) {
+            end.action().run();
         } else {
-            syncAndSend(execution, backend);
+            startTimer(owner);
         }
     }
 
-    /**
-     * Closes a reader backend and returns null if the session's default database was dropped. A connection cannot
-     * deselect its database, so it must be replaced.
-     */
-    private @Nullable Backend closeIfDatabaseDropped(@Nullable Backend backend) {
-        if (backend != null
-                && backend.route().role() == ConnectionRole.READER
-                && !backend.database().isEmpty()
-                && session.state().variables().database().isEmpty()) {
-            backends.remove(backend);
-            backend.close();
-            return null;
+    /** Closes the session after a step has thrown, because its client would otherwise wait forever. Any thread. */
+    private void abort(Throwable failure) {
+        if (session.channel().isActive()) {
+            if (!(failure instanceof MalformedPacketException)) {
+                log.warn("closing session {}: its command cannot be handled", session.id(), failure);
+            }
+            session.channel().pipeline().fireExceptionCaught(failure);
         }
-        return backend;
     }
 
-    /** Begins the first step that has work to do on {@code backend}. If there is none, the request itself runs. */
-    private void syncAndSend(Execution execution, Backend backend) {
-        stepPending = true;
-        stepExecution = execution;
-        execution.enterPhase(Execution.Phase.SYNCING);
-        if (sessionSync.startNextStep(backend, execution, session.state())) {
-            return;
+    // The steps that choose a backend. Their waits count toward the command's deadline.
+
+    private StepResult leaveFormerLeader(Pass pass) {
+        drain.closeStaleBackends(pass.view);
+        return backends.staleWriter(pass.view).isPresent() ? WAIT : NEXT; // Its handover is on the way.
+    }
+
+    private StepResult selectRole(Pass pass) {
+        Backend required = pass.execution.request().requiredBackend();
+        pass.role = required == null
+                ? selector.select(pass.view, pass.execution)
+                : required.route().role();
+        return NEXT;
+    }
+
+    /** Reads the values that only a backend knows, unless the command runs there and may ask for its diagnostics. */
+    private StepResult readDeferredValues(Pass pass) {
+        DeferredReads deferred = session.state().deferred();
+        if (deferred.isEmpty()
+                || (pass.role != null
+                        && deferred.needs(backends.get(pass.role))
+                        && !deferred.isFull()
+                        && !Diagnostics.allowsQueriesBefore(session, pass.execution.request()))) {
+            return NEXT;
         }
-        Request request = execution.request();
-        if (request instanceof ClientCommand command) {
+        startTimer(pass.execution);
+        return StepResult.restartAfter(deferred.readAll());
+    }
+
+    private StepResult awaitRole(Pass pass) {
+        if (pass.role != null) {
+            return NEXT;
+        }
+        // A forwarding proxy can find the current leader itself.
+        return session.isPeer() && !pass.view.switching() ? new Fail(ProxyErrors.notLeader()) : WAIT;
+    }
+
+    /** Fetches the read index for a read that must see all committed transactions. */
+    private StepResult fetchReadIndex(Pass pass) {
+        if (!readGate.needsReadIndex(pass.execution, session.state(), pass.view.writable(), session.isPeer())) {
+            return NEXT;
+        }
+        startTimer(pass.execution);
+        if (pass.view.writable()) {
+            return readGate.requestLocalReadIndex(pass.execution);
+        }
+        Backend writer = backends.get(ConnectionRole.WRITER);
+        return writer == null
+                ? opener.open(ConnectionRole.WRITER, pass.view, pass.execution)
+                : readGate.requestRemoteReadIndex(writer, pass.execution);
+    }
+
+    private StepResult checkRefusals(Pass pass) {
+        Optional<ErrPacket> refusal = pass.role() == ConnectionRole.READER
+                ? readGate.staleReadError(pass.execution, session.state())
+                : writeRefusal(pass);
+        return refusal.isPresent() ? new Fail(refusal.get()) : NEXT;
+    }
+
+    private Optional<ErrPacket> writeRefusal(Pass pass) {
+        if (!pass.view.writable() || !(pass.execution.request() instanceof ClientCommand command)) {
+            return Optional.empty();
+        }
+        if (isBlockedByRestore(command)) {
+            return Optional.of(ProxyErrors.restoring());
+        }
+        return command.mayNeedDiskSpace()
+                ? session.cluster().writeRefusalReason().map(ProxyErrors::diskFull)
+                : Optional.empty();
+    }
+
+    /** A restore blocks all writers except the cluster itself, but open transactions may end. */
+    private boolean isBlockedByRestore(ClientCommand command) {
+        return session.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
+                && (command.mayWrite() || continuity.isReplayDue())
+                && session.account()
+                        .filter(account -> account.user().equals(Authentication.CLUSTER_USER))
+                        .isEmpty();
+    }
+
+    private StepResult openBackend(Pass pass) {
+        drain.closeReaderOfDroppedDatabase(pass.role());
+        Backend backend = backends.get(pass.role());
+        if (backend == null) {
+            startTimer(pass.execution);
+            return opener.open(pass.role(), pass.view, pass.execution);
+        }
+        if (!backend.channel().isActive()) { // Nothing was sent yet, so another backend can be used.
+            lossHandler.onBackendLost(backend);
+            return RESTART;
+        }
+        pass.backend = backend;
+        return NEXT;
+    }
+
+    // The last step.
+
+    private StepResult send(Pass pass) {
+        Execution execution = pass.execution;
+        Backend backend = pass.backend();
+        execution.stopTimer();
+        if (execution.request() instanceof Request.ProxyQuery query) {
+            return runQuery(query, backend);
+        }
+        opener.onBackendUsed();
+        return execution.request() instanceof ClientCommand command
+                ? new End(() -> sendCommand(execution, command, backend))
+                : new End(() -> completeLogin(backend));
+    }
+
+    private void sendCommand(Execution execution, ClientCommand command, Backend backend) {
+        if (!Diagnostics.answer(session, execution, command, backend, active::fail)) {
             BackendPath path = backend.route().local() ? enginePath : forwardingPath;
-            if (!continuity.beginStep(execution, command, backend, this)
-                    && !Diagnostics.beginStep(session, command, backend, this::stepCompleted)
-                    && !path.beginStep(execution, command, backend, this)) {
-                endSteps(execution);
-                if (!Diagnostics.answer(session, execution, command, backend, active::fail)) {
-                    path.send(execution, command, backend);
-                }
-            }
-        } else if (request instanceof Request.ProxyQuery query) {
-            runQuery(execution, query, backend);
-        } else {
-            endSteps(execution);
-            completeLogin(backend);
+            path.send(execution, command, backend);
         }
     }
 
-    private void endSteps(Execution execution) {
-        stepPending = false;
-        stepExecution = null;
-        execution.stopTimer();
-        connectFailures = 0;
-    }
-
-    private void runQuery(Execution execution, Request.ProxyQuery query, Backend backend) {
-        execution.stopTimer();
+    private StepResult runQuery(Request.ProxyQuery query, Backend backend) {
         backend.diagnostics().clear();
-        InternalQuery.run(backend, query.text()).thenAccept(result -> {
-            stepPending = false;
-            if (execution.isWaiting()) {
-                active.cancel();
-                query.callback().accept(result);
-            } else {
-                advance();
-            }
-        });
+        return new Pending(InternalQuery.run(backend, query.text())
+                .thenApply(result -> new End(() -> {
+                    active.cancel();
+                    query.callback().accept(result);
+                })));
     }
 
     /** Completes a login or a change of user, which only needed a backend. */
@@ -255,81 +395,41 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         }
     }
 
-    /** Returns an error if the command must not be executed now. */
-    private Optional<ErrPacket> checkRefusal(ConnectionRole role, RoleView view, Execution execution) {
-        if (role == ConnectionRole.READER) {
-            return readGate.staleReadError(execution, session.state());
-        }
-        if (!view.writable() || !(execution.request() instanceof ClientCommand request)) {
-            return Optional.empty();
-        }
-        if (isBlockedByRestore(request)) {
-            return Optional.of(ProxyErrors.restoring());
-        }
-        return request.mayNeedDiskSpace()
-                ? session.cluster().writeRefusalReason().map(ProxyErrors::diskFull)
-                : Optional.empty();
-    }
+    // The deadline.
 
-    /**
-     * Returns whether a restore blocks the request. A restore blocks all writers except the cluster itself, but open
-     * transactions may end.
-     */
-    private boolean isBlockedByRestore(ClientCommand request) {
-        return session.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
-                && (request.mayWrite() || continuity.isReplayDue())
-                && session.login()
-                        .filter(login -> login.principal().account().user().equals(Authentication.CLUSTER_USER))
-                        .isEmpty();
-    }
-
-    /** Fetches the read index for a read that must see all committed transactions. */
-    private void fetchReadIndex(RoleView view, Execution execution) {
-        startTimer(execution);
-        Backend writer = backends.get(ConnectionRole.WRITER);
-        if (view.writable()) {
-            stepPending = true;
-            readGate.requestLocalReadIndex(execution);
-        } else if (writer != null) {
-            stepPending = true;
-            readGate.requestRemoteReadIndex(writer, execution);
-        } else if (session.cluster().leaderAddress().isPresent()) {
-            openBackend(ConnectionRole.WRITER, view, execution);
-        }
-    }
-
-    /**
-     * Handles a failed step. A step can outlive its command's timeout, and its error must not fail the next command.
-     */
-    @Override
-    public void stepFailed(ErrPacket error) {
-        if (stepExecution != null && stepExecution.isWaiting()) {
-            stepExecution = null;
-            setupRejected(error);
-        } else {
-            stepCompleted();
-        }
+    private void startTimer(Execution execution) {
+        Duration timeout = execution.request() instanceof Request.Login
+                ? session.config().timeouts().handshake().multipliedBy(4).dividedBy(5)
+                : session.config().timeouts().leaderWait();
+        execution.startTimer(session.channel().eventLoop(), timeout, session.metrics().waitingForLeader, this);
     }
 
     @Override
-    public void stepCompleted() {
-        stepPending = false;
-        stepExecution = null;
+    public void poll() {
         advance();
     }
 
-    /** Releases the backends if no command is in progress and they hold no state that the session needs. */
-    void releaseBackends() {
-        SessionState state = session.state();
-        if (stepPending || active.execution() != null || backends.all().isEmpty()) {
-            return;
+    @Override
+    public void expired(Execution execution, Duration waited) {
+        session.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
+        lossHandler.failUnsent(execution, opener.timeoutError(execution.request(), waited));
+    }
+
+    // The events between commands.
+
+    /** Reacts to a change of the node's role or of the leader. */
+    void roleChanged(RoleView view) {
+        drain.closeStaleBackends(view);
+        opener.roleChanged(view);
+        if (session.state().deferred().needs(backends.get(ConnectionRole.READER))) { // The role may end the reader.
+            readDeferred(() -> {});
         }
-        boolean reading = (state.isMultiplexable() || !state.deferred().isEmpty()) && readState(this::releaseBackends);
-        if (!reading && state.isMultiplexable()) {
-            session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
-            backends.writer().ifPresent(state::onWriterLost);
-            backends.releaseAllTo(pool, state.variables());
-        }
+        advance();
+    }
+
+    /** Returns whether neither a command nor a step is using the backends. */
+    boolean isIdle() {
+        return !stepRunning && active.execution() == null;
     }
 
     /**
@@ -338,7 +438,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
      */
     boolean readState(Runnable done) {
         SessionState state = session.state();
-        if (!stepPending) {
+        if (!stepRunning) {
             backends.writer().ifPresent(state::deferValues);
         }
         boolean unread = !state.deferred().isEmpty();
@@ -346,240 +446,16 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         return unread;
     }
 
+    /** Runs the deferred reads as a step of their own, and then {@code done}. Does nothing while a backend is in use. */
     void readDeferred(Runnable done) {
         DeferredReads deferred = session.state().deferred();
         Execution execution = active.execution();
-        if (!stepPending
+        if (!stepRunning
                 && !deferred.isEmpty()
                 && (execution == null || execution.isWaiting())
                 && backends.all().stream().noneMatch(Backend::isBusy)) {
-            stepPending = true;
-            deferred.readAll(() -> {
-                stepCompleted();
-                done.run();
-            });
+            stepRunning = true;
+            await(null, StepResult.restartAfter(deferred.readAll()), done);
         }
-    }
-
-    private Duration timeoutFor(Request request) {
-        return request instanceof Request.Login
-                ? session.config().timeouts().handshake().multipliedBy(4).dividedBy(5)
-                : session.config().timeouts().leaderWait();
-    }
-
-    private void openBackend(ConnectionRole role, RoleView view, Execution execution) {
-        Request request = execution.request();
-        execution.enterPhase(Execution.Phase.CONNECTING);
-        startTimer(execution);
-        Optional<SessionLogin> login = session.login();
-        SessionSettings variables = session.state().variables();
-        boolean skipDatabase =
-                // The default database may no longer exist.
-                request.statement().kind() == Kind.USE || execution.isDatabaseUnavailable();
-        String database = skipDatabase ? "" : variables.database();
-        stepPending = true;
-        if (login.isEmpty() || !backendFactory.open(role, view, login.get(), database, variables.initialStatement())) {
-            stepPending = false;
-        }
-    }
-
-    /** Closes backends that no longer match the role. A former leader may first respond to the command in flight. */
-    private void closeStaleBackends(RoleView view) {
-        backends.staleWriter(view).ifPresent(writer -> {
-            switch (lossHandler.drainPolicy(writer)) {
-                case FINISH -> {
-                    if (!writer.route().local()) {
-                        scheduleClose(writer, session.config().timeouts().leaderWait());
-                    }
-                }
-                case AWAIT_OUTCOME -> scheduleClose(writer, FORMER_LEADER_GRACE);
-                case CLOSE -> {
-                    if (expectsHandover(writer)) {
-                        scheduleClose(writer, FORMER_LEADER_GRACE);
-                    } else {
-                        lossHandler.onBackendLost(writer);
-                    }
-                }
-            }
-        });
-        if (!session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
-            backends.closeStaleReader(view);
-        }
-    }
-
-    private boolean expectsHandover(Backend writer) {
-        return !writer.route().local()
-                && session.state().needsHandover(writer)
-                && writer.route()
-                        .leader()
-                        .filter(session.cluster()::isReachable)
-                        .isPresent();
-    }
-
-    /** Bounds the wait for a former leader, which may be unreachable. */
-    private void scheduleClose(Backend writer, Duration delay) {
-        ResponseListener pendingResponse = active.inFlight();
-        var unused = loop.schedule(
-                () -> closeIfStillPending(writer, pendingResponse), delay.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private void closeIfStillPending(Backend writer, @Nullable ResponseListener pendingResponse) {
-        if (active.inFlight() == pendingResponse && backends.contains(writer)) {
-            lossHandler.onBackendLost(writer);
-        }
-    }
-
-    /** Reacts to a change of the node's role or of the leader. */
-    void roleChanged(RoleView view) {
-        closeStaleBackends(view);
-        if (backendFactory.cancelIfLeaderChanged(view)) {
-            stepPending = false;
-        }
-        resetBackoff();
-        if (session.state().deferred().needs(backends.get(ConnectionRole.READER))) { // The role may end the reader.
-            readDeferred(() -> {});
-        }
-        advance();
-    }
-
-    /** Cancels pending connection attempts, because the session is being reset, possibly with another account. */
-    void reset() {
-        if (backendFactory.cancel()) {
-            stepPending = false;
-        }
-        resetBackoff();
-        connectionLimitError = null;
-    }
-
-    /** Cancels the retry delay, because earlier failures do not predict the next attempt. */
-    private void resetBackoff() {
-        ScheduledFuture<?> timer = retryTimer;
-        if (timer != null) {
-            retryTimer = null;
-            timer.cancel(false);
-            stepPending = false;
-        }
-        connectFailures = 0;
-    }
-
-    private void startTimer(Execution execution) {
-        execution.startTimer(loop, timeoutFor(execution.request()), session.metrics().waitingForLeader, this);
-    }
-
-    @Override
-    public void opened(Backend backend) {
-        connectionLimitError = null;
-        if (backend.route().role() == ConnectionRole.READER) {
-            session.state().position().onReaderOpened();
-        }
-        if (session.isPeer()) {
-            session.state().invalidateInsertId(); // Each handover must have it.
-        }
-        Execution execution = active.execution();
-        if (execution != null) {
-            execution.provenValues().clear();
-        }
-        if (execution != null
-                && execution.request() instanceof Request.Login
-                && session.state().holdsLeaderConnection()
-                && session.cluster().leaderAddress().isPresent()) {
-            execution.requireLeader(); // Only the leader's engine sees all sessions of the account.
-        }
-        stepCompleted();
-    }
-
-    @Override
-    public void lostWhileOpening() {
-        stepCompleted();
-    }
-
-    private void setupRejected(ErrPacket error) {
-        stepPending = false;
-        Request request = active.current();
-        if (request == null) {
-            return;
-        }
-        if (!ProxyErrors.isConnectionLost(error)) {
-            lossHandler.failUnsent(Objects.requireNonNull(active.execution()), error);
-        } else if (request.large() || !request.hasResponse()) {
-            session.client().close(); // The client is not waiting for a response.
-        } else {
-            session.client().refuseAndClose(error);
-        }
-    }
-
-    @Override
-    public void openFailed(ConnectionRole role, SocketAddress address, Throwable failure) {
-        connectionLimitError = null;
-        if (failure instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error())) {
-            connectionLimitError = refused.error();
-            idleReaper.evictNow();
-        } else if (failure instanceof SqlException refused
-                && ProxyErrors.isAccountLimit(refused.error())
-                && connectFailures == 0) {
-            pool.clear(); // Pooled backends count toward the account's limit.
-        } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeader(refused.error())) {
-            boolean expired = ProxyErrors.isPasswordExpired(refused.error());
-            loginRefused(role, expired ? ProxyErrors.passwordExpired() : refused.error());
-            return;
-        }
-        log.debug("session {}: no connection to {}: {}", session.id(), address, failure.toString());
-        engineFailure = address instanceof MemberAddress ? null : failure;
-        connectFailures = Math.min(connectFailures + 1, MAX_RETRY_FACTOR);
-        retryTimer = loop.schedule(
-                () -> {
-                    retryTimer = null;
-                    stepCompleted();
-                },
-                RETRY_MILLIS * connectFailures,
-                TimeUnit.MILLISECONDS);
-    }
-
-    private void loginRefused(ConnectionRole role, ErrPacket error) {
-        Execution execution = active.current() == null ? null : active.execution();
-        if (execution != null && role == ConnectionRole.READER) {
-            execution.requireLeader(); // This node may not have applied what the login needs, such as the database.
-            stepCompleted();
-        } else if (execution == null || execution.request() instanceof Request.Login) {
-            setupRejected(error);
-        } else if (ProxyErrors.isDatabaseUnavailable(error) && !execution.isDatabaseUnavailable()) {
-            execution.markDatabaseUnavailable();
-            stepCompleted();
-        } else if (ProxyErrors.isLoginRefused(error)) {
-            session.client().closeAfterCommand();
-            setupRejected(ProxyErrors.accountChanged(error));
-        } else {
-            setupRejected(error);
-        }
-    }
-
-    @Override
-    public void poll(Execution execution) {
-        if (stepPending) {
-            startTimer(execution);
-        } else {
-            advance();
-        }
-    }
-
-    @Override
-    public void expired(Execution execution, Duration waited) {
-        session.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
-        lossHandler.failUnsent(
-                execution,
-                connectionLimitError == null ? unavailableError(execution.request(), waited) : connectionLimitError);
-    }
-
-    private ErrPacket unavailableError(Request request, Duration waited) {
-        RoleView view = session.cluster().role();
-        if (connectFailures > 0 && engineFailure != null && (session.isPeer() ? view.writable() : view.readable())) {
-            return ProxyErrors.engineUnreachable(view.writable(), waited, FailureText.of(engineFailure));
-        }
-        if (session.isPeer()) {
-            return ProxyErrors.notLeader();
-        }
-        return request.readsRows() && !view.readable()
-                ? ProxyErrors.noEngineForRead(waited, view.state())
-                : ProxyErrors.noLeader(waited);
     }
 }

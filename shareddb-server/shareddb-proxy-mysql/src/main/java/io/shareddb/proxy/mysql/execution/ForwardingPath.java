@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -10,20 +9,14 @@ import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
-import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
-import io.shareddb.proxy.mysql.programs.StoredPrograms;
-import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.DeferredBegin;
-import io.shareddb.proxy.mysql.state.LostState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,30 +30,6 @@ final class ForwardingPath extends BackendPath {
             Session session, CurrentExecution active, ResponseListener.Events events, PoisonQueryGuard poisonQueries) {
         super(session, active, events);
         this.poisonQueries = poisonQueries;
-    }
-
-    @Override
-    boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
-        // A routine may ask for the counts of a local read.
-        return request.statement().callsStoredRoutine()
-                && ((session.cluster().role().readable() && awaitPrograms(step))
-                        || reportMissingCounts(execution, backend, step));
-    }
-
-    /** Lets the leader check a routine whose definition this node lacks. Returns true if a step has begun. */
-    private boolean reportMissingCounts(Execution execution, Backend backend, Execution.StepListener step) {
-        if (session.clusterAccess().programs().filter(StoredPrograms::isStale).isEmpty()) {
-            return false;
-        }
-        Set<StateKind> missing = EnumSet.of(StateKind.ROW_COUNT, StateKind.FOUND_ROWS);
-        missing.removeAll(backend.diagnostics());
-        if (!execution.provenValues().addAll(missing)) {
-            return false;
-        }
-        String names = missing.stream().map(StateKind::name).collect(Collectors.joining(","));
-        InternalQuery.askProxy(backend, "SET " + LostState.COUNTS_VARIABLE + " = '" + names + "'")
-                .thenRun(step::stepCompleted);
-        return true;
     }
 
     @Override

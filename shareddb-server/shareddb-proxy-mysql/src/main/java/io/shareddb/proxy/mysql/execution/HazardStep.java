@@ -1,7 +1,9 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.Footprints;
-import io.shareddb.proxy.mysql.command.ClientCommand;
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
+import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
+import static io.shareddb.proxy.mysql.execution.StepResult.completed;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
@@ -13,13 +15,18 @@ import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.log.io.FailureText;
-import io.shareddb.protocol.capability.CharacterSet;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.Footprints;
+import io.shareddb.proxy.mysql.execution.StepResult.Fail;
+import io.shareddb.proxy.mysql.execution.StepResult.Outcome;
+import io.shareddb.proxy.mysql.execution.StepResult.Pending;
 import io.shareddb.proxy.mysql.programs.HazardCache;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
@@ -31,7 +38,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,9 +47,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Refuses one command on the leader if the followers might not reproduce its row changes. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
-record HazardStep(
-        Session session, HazardCache hazards, ClientCommand request, Backend backend, Execution.StepListener step) {
+record HazardStep(Session session, HazardCache hazards, ClientCommand request, Backend backend) {
     private static final Logger log = LoggerFactory.getLogger(HazardStep.class);
 
     private static final Pattern PREPARES_VARIABLE =
@@ -52,12 +57,18 @@ record HazardStep(
     /** The time for which a check is repeated after it has met concurrent DDL, or an engine that has just failed. */
     private static final Duration RETRY_PERIOD = Duration.ofMillis(300);
 
-    private static final long RETRY_MILLIS = 50;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-    /** Returns true if a step has begun, and false if the command may run. */
-    boolean begin() {
-        if (request.hazardsChecked() || !mayChangeRows()) {
-            return false;
+    static StepResult run(Session session, ClientCommand command, Backend writer) {
+        Optional<HazardCache> hazards = session.clusterAccess().hazards();
+        return hazards.isEmpty() || session.config().unsafeRowChanges() || command.hazardsChecked()
+                ? NEXT
+                : new HazardStep(session, hazards.get(), command, writer).begin();
+    }
+
+    private StepResult begin() {
+        if (!mayChangeRows()) {
+            return NEXT;
         }
         if (request.large() && !request.isExecute()) {
             return check(request::footprints);
@@ -69,22 +80,27 @@ record HazardStep(
         if (!dynamic.matches() || !session.state().quotedReads().isEmpty()) {
             return check(() -> hazards.footprints(
                     new HazardCache.Text(request.normalizedText(), escapes, database()),
-                    () -> Footprints.parse(text(), escapes, database(), session.state().characterSet())));
+                    () -> Footprints.parse(
+                            text(), escapes, database(), session.state().characterSet())));
         }
         backend.diagnostics().clear();
         String value = "LEFT(CONVERT(" + dynamic.group(1) + " USING utf8mb4), " + MAX_VARIABLE_CHARS + ")";
-        InternalQuery.run(backend, "SELECT CONVERT(HEX(" + value + ") USING binary) LIMIT 1")
-                .thenAccept(result -> {
-                    String hex = result.value().orElse("").replace("\0", ""); // The connection may use UTF-16.
-                    String sql = new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8);
-                    if (result.error().isPresent() && !result.isLost()) {
-                        step.stepFailed(result.error().get());
-                    } else if (result.isLost()
-                            || !check(() -> FootprintParser.parsePrepared(sql, escapes, database()))) {
-                        step.stepCompleted();
-                    }
-                });
-        return true;
+        return new Pending(InternalQuery.run(backend, "SELECT CONVERT(HEX(" + value + ") USING binary) LIMIT 1")
+                .thenCompose(variable -> checkPrepared(variable, escapes)));
+    }
+
+    private CompletionStage<Outcome> checkPrepared(InternalQuery.Result variable, boolean escapes) {
+        if (variable.error().isPresent()) {
+            return completed(
+                    variable.isLost() ? RESTART : new Fail(variable.error().get()));
+        }
+        String hex = variable.value().orElse("").replace("\0", ""); // The connection may use UTF-16.
+        String sql = new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8);
+        StepResult result = check(() -> FootprintParser.parsePrepared(sql, escapes, database()));
+        if (result instanceof Pending pending) {
+            return pending.outcome();
+        }
+        return completed(result instanceof Fail failure ? failure : RESTART);
     }
 
     private boolean mayChangeRows() {
@@ -118,75 +134,75 @@ record HazardStep(
         return prepared == null ? session.state().variables().database() : prepared.database();
     }
 
-    private boolean check(Supplier<Set<Footprint>> parser) {
+    private StepResult check(Supplier<Set<Footprint>> parser) {
         try {
             Set<Footprint> statements = parser.get();
             if (statements.isEmpty() || hazards.isSafe(statements)) {
                 request.markHazardsChecked();
-                return false;
+                return NEXT;
             }
-            askEngine(statements, session.nanoTime());
+            return new Pending(askEngine(statements, session.nanoTime()));
         } catch (TextTooLargeException e) {
-            step.stepFailed(ProxyErrors.refused(ProxyErrors.tooLarge(e)));
+            return new Fail(ProxyErrors.refused(ProxyErrors.tooLarge(e)));
         }
-        return true;
     }
 
-    private void askEngine(Set<Footprint> statements, long startNanos) {
+    private CompletionStage<Outcome> askEngine(Set<Footprint> statements, long startNanos) {
         CompletableFuture<Result> check = hazards.find(statements);
         ChannelFutureListener cancel = closed -> check.cancel(false);
-        session.channel().closeFuture().addListener(cancel);
-        check.whenCompleteAsync(
-                (result, failure) -> {
-                    session.channel().closeFuture().removeListener(cancel);
-                    onChecked(statements, startNanos, result, failure);
-                },
-                session.channel().eventLoop());
+        var unused = session.channel().closeFuture().addListener(cancel);
+        return check.handleAsync(
+                        (result, failure) -> {
+                            var unusedFuture = session.channel().closeFuture().removeListener(cancel);
+                            return onChecked(statements, startNanos, result, failure);
+                        },
+                        session.channel().eventLoop())
+                .thenCompose(outcome -> outcome);
     }
 
-    private void onChecked(
+    private CompletionStage<Outcome> onChecked(
             Set<Footprint> statements, long startNanos, @Nullable Result result, @Nullable Throwable failure) {
         if (!backend.channel().isActive() || !session.channel().isActive()) {
-            step.stepCompleted();
-        } else if (result != null && !result.findings().isEmpty()) {
-            requireExemptions(result.findings().iterator(), statements);
-        } else if (!Result.SAFE.equals(result) && session.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
-            session.channel()
-                    .eventLoop()
-                    .schedule(() -> askEngine(statements, startNanos), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } else if (failure != null) {
-            log.warn("session {}: cannot read definitions: {}", session.id(), FailureText.of(failure));
-            step.stepFailed(ProxyErrors.definitionsUnreadable());
-        } else { // If an object is still locked, the statement waits in the engine, which detects deadlocks.
-            request.markHazardsChecked();
-            step.stepCompleted();
+            return completed(RESTART);
         }
+        if (result != null && !result.findings().isEmpty()) {
+            return requireExemptions(result.findings().iterator(), statements);
+        }
+        if (!Result.SAFE.equals(result) && session.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
+            return StepResult.delayedRestart(RETRY_DELAY, session.channel().eventLoop())
+                    .thenCompose(elapsed -> askEngine(statements, startNanos));
+        }
+        if (failure != null) {
+            log.warn("session {}: cannot read definitions: {}", session.id(), FailureText.of(failure));
+            return completed(new Fail(ProxyErrors.definitionsUnreadable()));
+        }
+        // If an object is still locked, the statement waits in the engine, which detects deadlocks.
+        request.markHazardsChecked();
+        return completed(RESTART);
     }
 
     /** Refuses the command unless the session is exempt from all remaining findings. */
-    private void requireExemptions(Iterator<Finding> findings, Set<Footprint> statements) {
+    private CompletionStage<Outcome> requireExemptions(Iterator<Finding> findings, Set<Footprint> statements) {
         if (!findings.hasNext()) {
             request.markHazardsChecked();
-            step.stepCompleted();
-            return;
+            return completed(RESTART);
         }
         Finding finding = findings.next();
-        Refusal refusal = refusal(finding, statements);
+        ErrPacket refusal = ProxyErrors.refused(refusal(finding, statements));
         Optional<String> exemption = finding.hazard().exemption();
         if (exemption.isEmpty()) {
-            step.stepFailed(ProxyErrors.refused(refusal));
-            return;
+            return completed(new Fail(refusal));
         }
         backend.diagnostics().clear();
-        InternalQuery.run(backend, "SELECT " + exemption.get() + " LIMIT 1").thenAccept(result -> {
-            if (result.isLost()) {
-                step.stepCompleted();
-            } else if (result.value().orElse("").contains("1")) {
-                requireExemptions(findings, statements);
-            } else {
-                step.stepFailed(result.error().orElseGet(() -> ProxyErrors.refused(refusal)));
-            }
-        });
+        return InternalQuery.run(backend, "SELECT " + exemption.get() + " LIMIT 1")
+                .thenCompose(result -> {
+                    if (result.isLost()) {
+                        return completed(RESTART);
+                    }
+                    return result.value().orElse("").contains("1")
+                            ? requireExemptions(findings, statements)
+                            : completed(new Fail(result.error().orElse(refusal)));
+                });
     }
 
     /** The engine has not checked the account's privileges yet, so the error reveals no name in another database. */

@@ -1,5 +1,9 @@
 package io.shareddb.proxy.mysql.execution;
 
+import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
+import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
+import static io.shareddb.proxy.mysql.execution.StepResult.completed;
+
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
@@ -12,6 +16,7 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.execution.StepResult.Pending;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -20,33 +25,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
  * Delays a read until it satisfies its consistency level. The gate obtains the read index from the leader, waits until
- * the local log and engine have reached it, and routes the read to the leader on a timeout. Runs one step at a time.
- * Event loop only.
+ * the local log and engine have reached it, and routes the read to the leader on a timeout. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
 final class ReadGate {
-    private static final long RETRY_MILLIS = 20;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
     private final Session session;
     private final AppliedWatermark watermark;
     private final EventLoop loop;
-    private final Runnable onStepDone;
 
-    /**
-     * Creates a gate for one session.
-     *
-     * @param onStepDone called after each asynchronous step has completed
-     */
-    ReadGate(Session session, AppliedWatermark watermark, Runnable onStepDone) {
+    ReadGate(Session session, AppliedWatermark watermark) {
         this.session = session;
         this.watermark = watermark;
         this.loop = session.channel().eventLoop();
-        this.onStepDone = onStepDone;
     }
 
     /**
@@ -99,58 +96,40 @@ final class ReadGate {
     }
 
     /** Obtains the read index from the local log. This node must be the leader. */
-    void requestLocalReadIndex(Execution execution) {
-        AtomicBoolean completed = new AtomicBoolean();
-        Future<?> waitTimeout = loop.schedule(
-                () -> {
-                    if (completed.compareAndSet(false, true)) {
-                        onStepDone.run(); // Retries until the command reaches its deadline.
-                    }
-                },
-                session.config().timeouts().ownWriteWait().toMillis() + 1,
-                TimeUnit.MILLISECONDS);
-        session.cluster()
-                .history()
-                .readIndex()
-                .whenComplete((seq, failure) -> loop.execute(() -> {
-                    if (completed.compareAndSet(false, true)) {
-                        waitTimeout.cancel(false);
-                        if (failure == null) {
-                            execution.readIndexKnown(seq);
-                            onStepDone.run();
-                        } else {
-                            loop.schedule(onStepDone, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-                        }
-                    }
-                }));
+    StepResult requestLocalReadIndex(Execution execution) {
+        Duration timeout = session.config().timeouts().ownWriteWait().plusMillis(1);
+        return new Pending(withTimeout(session.cluster().history().readIndex(), timeout)
+                .thenApply(seq -> {
+                    execution.readIndexKnown(seq);
+                    return RESTART;
+                })
+                .exceptionallyCompose(failure -> StepResult.delayedRestart(RETRY_DELAY, loop)));
     }
 
     /** Obtains the read index from the leader through {@code writer}. */
-    void requestRemoteReadIndex(Backend writer, Execution execution) {
-        InternalQuery.askProxy(writer, "SHOW SHAREDDB BARRIER").thenAccept(response -> {
-            Optional<String> seq = response.value();
-            if (seq.isPresent()) {
-                execution.readIndexKnown(Long.parseLong(seq.get()));
-                onStepDone.run();
-            } else {
-                writer.channel().close(); // The node is not the leader. The session handles this as a lost connection.
-                loop.schedule(onStepDone, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        });
+    StepResult requestRemoteReadIndex(Backend writer, Execution execution) {
+        return new Pending(
+                InternalQuery.askProxy(writer, "SHOW SHAREDDB BARRIER").thenCompose(response -> {
+                    Optional<String> seq = response.value();
+                    if (seq.isPresent()) {
+                        execution.readIndexKnown(Long.parseLong(seq.get()));
+                        return completed(RESTART);
+                    }
+                    writer.channel()
+                            .close(); // The node is not the leader. The session handles this as a lost connection.
+                    return StepResult.delayedRestart(RETRY_DELAY, loop);
+                }));
     }
 
-    /**
-     * Starts the next wait on {@code reader}. Returns false if no wait is needed and statements that depend on data may
-     * run.
-     */
-    boolean startNextStep(Backend reader, Execution execution, SessionState state) {
+    /** Waits until {@code reader} has the transactions that the request must see, or reroutes it to the leader. */
+    StepResult awaitWrites(Backend reader, Execution execution, SessionState state) {
         if (execution.request().readsRows()) {
             session.cluster().history().expedite(ReadDemand.READING);
         }
         Consistency consistency = consistency(execution, state);
         boolean eventual = consistency == Consistency.EVENTUAL;
         if (eventual && execution.minSeq() == 0) {
-            return false;
+            return NEXT;
         }
         LocalEngine engine = session.engine()
                 .lastKnown()
@@ -160,58 +139,54 @@ final class ReadGate {
         String gtid = state.position().awaitedGtid();
         if (gtid != null && !eventual) {
             String sql = dialect.awaitAppliedQuery(engine.flavor().parseTransactionId(gtid), waitTimeout);
-            awaitEngine(reader, execution, sql, outcome -> {
+            return awaitEngine(reader, execution, sql, outcome -> {
                 if (outcome == AppliedWatermark.Outcome.APPLIED) {
                     state.position().recordApplied(gtid);
                 }
             });
-            return true;
         }
         long seq = requiredSeq(execution, state);
         if (seq <= state.position().appliedSeq() || watermark.isApplied(seq)) {
-            return false;
+            return NEXT;
         }
         if (watermark.isFarBehind()) {
             execution.requireLeader();
-            onStepDone.run();
-            return true;
+            return RESTART;
         }
         Optional<CompletionStage<AppliedWatermark.Outcome>> sharedWait = watermark.join(seq);
         if (sharedWait.isPresent()) {
-            joinWait(sharedWait.get(), execution);
-            return true;
+            return joinWait(sharedWait.get(), execution);
         }
         CommittedHistory history = session.cluster().history();
         long committedSeq = history.committedSeq();
         if (committedSeq < seq) {
-            awaitLog(seq, waitTimeout, execution);
-            return true;
+            return awaitLog(seq, waitTimeout, execution);
         }
         AppliedWatermark.Wait wait = watermark.begin(committedSeq);
-        awaitEngine(reader, execution, dialect.awaitAppliedQuery(history.position(), waitTimeout), outcome -> {
+        return awaitEngine(reader, execution, dialect.awaitAppliedQuery(history.position(), waitTimeout), outcome -> {
             if (outcome == AppliedWatermark.Outcome.APPLIED) {
                 state.position().appliedSeq(committedSeq);
             }
             wait.complete(outcome);
         });
-        return true;
     }
 
     /** Joins the wait of another session for the same sequence number. */
-    private void joinWait(CompletionStage<AppliedWatermark.Outcome> sharedWait, Execution execution) {
+    private StepResult joinWait(CompletionStage<AppliedWatermark.Outcome> sharedWait, Execution execution) {
         beginWait();
-        sharedWait.thenAccept(outcome -> loop.execute(() -> {
-            if (outcome == AppliedWatermark.Outcome.TIMED_OUT) {
-                rerouteToLeader(execution);
-            }
-            onStepDone.run();
-        }));
+        return StepResult.restartAfter(sharedWait.thenAcceptAsync(
+                outcome -> {
+                    if (outcome == AppliedWatermark.Outcome.TIMED_OUT) {
+                        rerouteToLeader(execution);
+                    }
+                },
+                loop));
     }
 
-    private void awaitEngine(
+    private StepResult awaitEngine(
             Backend reader, Execution execution, String sql, Consumer<AppliedWatermark.Outcome> onOutcome) {
         beginWait();
-        InternalQuery.run(reader, sql).thenAccept(response -> {
+        return StepResult.restartAfter(InternalQuery.run(reader, sql).thenAccept(response -> {
             boolean applied = response.value().equals(Optional.of("0"));
             onOutcome.accept(
                     applied
@@ -222,32 +197,39 @@ final class ReadGate {
             if (!applied) {
                 rerouteToLeader(execution);
             }
-            onStepDone.run();
-        });
+        }));
     }
 
-    private void awaitLog(long seq, Duration waitTimeout, Execution execution) {
+    private StepResult awaitLog(long seq, Duration waitTimeout, Execution execution) {
         beginWait();
         CompletableFuture<Void> logged =
                 session.cluster().history().whenCommitted(seq).toCompletableFuture();
-        AtomicBoolean completed = new AtomicBoolean();
-        Future<?> timeout = loop.schedule(
-                () -> {
-                    if (completed.compareAndSet(false, true)) {
-                        logged.cancel(false);
-                        watermark.recordLogTimeout(seq);
-                        rerouteToLeader(execution);
-                        onStepDone.run();
+        return new Pending(withTimeout(logged, waitTimeout).handle((reached, failure) -> {
+            if (failure instanceof TimeoutException) {
+                logged.cancel(false);
+                watermark.recordLogTimeout(seq);
+                rerouteToLeader(execution);
+            }
+            return RESTART;
+        }));
+    }
+
+    /** Moves the result of {@code wait} to the event loop, or fails there with a {@link TimeoutException}. */
+    private <T> CompletionStage<T> withTimeout(CompletionStage<T> wait, Duration timeout) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Future<?> timer = loop.schedule(
+                () -> result.completeExceptionally(new TimeoutException()), timeout.toMillis(), TimeUnit.MILLISECONDS);
+        wait.whenCompleteAsync(
+                (value, failure) -> {
+                    timer.cancel(false);
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(failure);
                     }
                 },
-                waitTimeout.toMillis(),
-                TimeUnit.MILLISECONDS);
-        logged.whenComplete((reached, failure) -> loop.execute(() -> {
-            if (completed.compareAndSet(false, true)) {
-                timeout.cancel(false);
-                onStepDone.run();
-            }
-        }));
+                loop);
+        return result;
     }
 
     private void beginWait() {

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.protocol.capability.Capability;
@@ -13,6 +12,7 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.policy.CommitPolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.programs.ProgramState;

@@ -1,12 +1,12 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
@@ -259,7 +259,7 @@ final class SessionVariableTracker {
             InternalQuery.run(backend, cleanup.remove()).thenRun(this::runNextStep);
         } else if (trackersChanged) {
             trackersChanged = false;
-            state.deferred().readAll(this::restoreTracking);
+            state.deferred().readAll().thenRun(this::restoreTracking);
         } else {
             onComplete.run();
         }

@@ -1,9 +1,9 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.DisplayedStatement;
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.DisplayedStatement;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.stats.SlowStatement;
 import io.shareddb.proxy.stats.SlowStatements;

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.protocol.wire.CommandCode;
@@ -8,6 +7,7 @@ import io.shareddb.proxy.continuity.Journal;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.mysql.replay.ResponseDigest;
 import io.shareddb.proxy.mysql.replay.TransactionReplay;

@@ -11,11 +11,11 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.command.DisplayedStatement;
+import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.execution.CurrentExecution;
-import io.shareddb.proxy.mysql.command.DisplayedStatement;
 import io.shareddb.proxy.mysql.execution.Execution;
-import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.execution.ResponseListener;
 import io.shareddb.proxy.mysql.local.KillHandler;
 import io.shareddb.proxy.mysql.state.SessionState;
@@ -161,12 +161,7 @@ final class RegisteredSession implements SessionHandle {
 
     private SessionActivity.Phase phase() {
         Execution execution = active.execution();
-        return switch (execution == null ? Execution.Phase.DONE : execution.phase()) {
-            case ROUTING, CONNECTING, SYNCING -> SessionActivity.Phase.WAITING_FOR_NODE;
-            case STREAMING -> SessionActivity.Phase.EXECUTING;
-            case AWAITING_COMMIT -> SessionActivity.Phase.WAITING_FOR_LOG;
-            case TRACKING, DONE -> SessionActivity.Phase.IDLE;
-        };
+        return execution == null ? SessionActivity.Phase.IDLE : execution.activity();
     }
 
     /** Returns how long the session has been processing its current command, or has been idle. */

@@ -69,25 +69,24 @@ public final class DeferredReads {
         return !isEmpty() && pending.values().stream().anyMatch(read -> read.backend() == backend);
     }
 
-    /** Runs all reads on their backends, which must not be busy, and then {@code done}. */
-    public void readAll(Runnable done) {
+    /** Runs all reads on their backends, which must not be busy. The result completes on the event loop. */
+    public CompletionStage<Void> readAll() {
         if (isEmpty()) {
-            done.run();
-            return;
+            return CompletableFuture.completedFuture(null);
         }
         Map.Entry<String, Read> next = pending.entrySet().iterator().next();
         String expression = next.getKey();
         Read read = next.getValue();
         CompletionStage<Result> query =
                 read.backend().isOpen() ? read.query().get() : CompletableFuture.completedFuture(Result.LOST);
-        query.thenAccept(result -> {
+        return query.thenCompose(result -> {
             if (result.isLost()) {
                 onLost(read.backend());
             } else if (pending.remove(expression, read)) {
                 keep(expression, result);
                 read.receiver().accept(result);
             }
-            readAll(done);
+            return readAll();
         });
     }
 

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.wire;
 
-import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.core.FailedLogins;

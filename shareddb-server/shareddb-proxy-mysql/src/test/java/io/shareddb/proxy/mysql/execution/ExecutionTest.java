@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.command.ClientCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -8,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ class ExecutionTest {
     private void startTimer(Duration limit) {
         execution.startTimer(channel.eventLoop(), limit, waiting, new Execution.Listener() {
             @Override
-            public void poll(Execution polled) {
+            public void poll() {
                 events.add("poll");
             }
 
@@ -77,12 +77,11 @@ class ExecutionTest {
     }
 
     @Test
-    void lateStepDoesNotReviveAnEndedExecution() {
+    void lateTimerDoesNotReviveAnEndedExecution() {
         execution.end();
-        execution.enterPhase(Execution.Phase.SYNCING);
         startTimer(Duration.ZERO);
         runTimers();
-        assertThat(execution.phase()).isEqualTo(Execution.Phase.DONE);
+        assertThat(execution.isOpen()).isFalse();
         assertThat(events).isEmpty();
     }
 }
