@@ -336,7 +336,10 @@ public final class CommandExecutor implements Backend.Owner {
         if (active.inFlight() != null) {
             return;
         }
-        if (active.current() != null) {
+        Execution execution = active.execution();
+        if ((execution != null && execution.isResolving()) || continuity.mayHaveWritten()) {
+            client.close(); // The command may have committed, which an error would deny.
+        } else if (active.current() != null) {
             // The error replaces the response that the client is waiting for.
             client.refuseAndClose(ProxyErrors.killed());
         } else {

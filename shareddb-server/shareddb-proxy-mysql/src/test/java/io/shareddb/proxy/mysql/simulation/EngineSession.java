@@ -88,6 +88,7 @@ final class EngineSession extends SimpleChannelInboundHandler<ByteBuf> implement
             new Rule("SELECT @@SESSION.sort_buffer_size LIMIT 1", (session, sql) -> session.showSetting()),
             new Rule("SELECT (?:CAST\\()?LAST_INSERT_ID.*", (session, sql) -> session.sendRow("1")),
             new Rule("SELECT BINARY CONVERT\\(CONCAT_WS.*", (session, sql) -> session.sendRow("GLOBAL_ZONE")),
+            new Rule("SHOW WARNINGS", (session, sql) -> session.showNoWarnings()),
             new Rule("SELECT 1 FROM \\(SELECT 1\\) t", (session, sql) -> session.sendRow("1")),
             new Rule("SET SESSION (session_track_|last_insert_id).*|DO .*", (session, sql) -> session.sendOk()));
 
@@ -274,6 +275,13 @@ final class EngineSession extends SimpleChannelInboundHandler<ByteBuf> implement
     private void showSetting() {
         respond(new TextResult(List.of(ColumnDefinition.number("setting")), List.of(TextRow.of(setting)))
                 .payloads(capabilities, status()));
+    }
+
+    private void showNoWarnings() {
+        List<ColumnDefinition> columns = Stream.of("Level", "Code", "Message")
+                .map(ColumnDefinition::text)
+                .toList();
+        respond(new TextResult(columns, List.of()).payloads(capabilities, status()));
     }
 
     private void use(Matcher sql) {

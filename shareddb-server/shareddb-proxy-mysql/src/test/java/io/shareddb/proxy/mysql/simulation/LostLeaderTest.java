@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.proxy.mysql.simulation.SimulatedSocket.Connection;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,19 @@ class LostLeaderTest extends SessionFixture {
         advance(LEADER_WAIT.plus(MOMENT));
 
         assertThat(answer).isCompletedWithValue(Answer.UNKNOWN_OUTCOME);
+    }
+
+    @Test
+    void killDoesNotDenyACommitWhoseOutcomeIsStillOpen() {
+        runAll(client, "BEGIN", INSERT);
+        List.of(leader, follower).forEach(node -> node.replication().pause());
+        var answer = start(client, "COMMIT");
+        failOver();
+
+        runAll(connect(follower), "KILL " + client.id());
+
+        assertThat(committed()).containsExactly(1);
+        assertThat(answer).isCompletedWithValue(Answer.CLOSED);
     }
 
     @ParameterizedTest
