@@ -78,6 +78,13 @@ public final class InternalQuery implements ResponseStream.Listener {
             return new Result(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
         }
 
+        /** Returns whether a {@code KILL QUERY} has ended the query. */
+        public boolean isInterrupted() {
+            return error.filter(packet ->
+                            packet.number() == ProxyErrors.interrupted().number())
+                    .isPresent();
+        }
+
         /** Returns whether the connection has closed, or leads to a former leader. */
         public boolean isLost() {
             return error.filter(packet -> packet.equals(CLOSED_BY_PROXY)

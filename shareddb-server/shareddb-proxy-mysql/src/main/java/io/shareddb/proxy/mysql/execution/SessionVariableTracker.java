@@ -242,8 +242,13 @@ final class SessionVariableTracker {
         }
     }
 
+    /** Pins the session to the leader. A setting that a reader has accepted would be missing there, so it is lost. */
     private void markNotReplayable() {
-        state.pins().add(SessionPin.of(StateKind.SETTING), session.metrics());
+        if (failed || backend.route().role() == ConnectionRole.WRITER) {
+            state.pins().add(SessionPin.of(StateKind.SETTING), session.metrics());
+        } else {
+            state.lost().add(StateKind.SETTING);
+        }
     }
 
     private void recordValue(String variable, Optional<String> value, boolean numeric) {

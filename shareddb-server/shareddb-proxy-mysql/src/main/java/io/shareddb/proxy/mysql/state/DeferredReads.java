@@ -69,7 +69,10 @@ public final class DeferredReads {
         return !isEmpty() && pending.values().stream().anyMatch(read -> read.backend() == backend);
     }
 
-    /** Runs all reads on their backends, which must not be busy. The result completes on the event loop. */
+    /**
+     * Runs all reads on their backends, which must not be busy. A read is repeated if a {@code KILL QUERY} has
+     * interrupted it, because that was meant for the client's statement. The result completes on the event loop.
+     */
     public CompletionStage<Void> readAll() {
         if (isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -82,7 +85,7 @@ public final class DeferredReads {
         return query.thenCompose(result -> {
             if (result.isLost()) {
                 onLost(read.backend());
-            } else if (pending.remove(expression, read)) {
+            } else if (!result.isInterrupted() && pending.remove(expression, read)) {
                 keep(expression, result);
                 read.receiver().accept(result);
             }

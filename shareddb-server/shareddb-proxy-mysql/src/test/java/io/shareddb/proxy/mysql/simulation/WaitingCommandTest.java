@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.hazard.HazardCheck;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Finding;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Hazard;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the steps that precede a command: its waits, its checks, and the setup of its backend. */
 class WaitingCommandTest extends SessionFixture {
     private static final ErrPacket DENIED = new ErrPacket(1142, "42000", "command denied");
+    private static final String SETTING_QUERY = "SELECT @@SESSION.sort_buffer_size";
     private static final String DDL = "CREATE TABLE t1 (v INT)";
     private static final String DDL_CONTEXT_QUERY = "SELECT BINARY CONVERT";
 
@@ -167,6 +169,26 @@ class WaitingCommandTest extends SessionFixture {
         runAll(client, "SET sort_buffer_size = 0 + 7");
 
         assertThat(run(client, READ)).isEqualTo(Answer.rows("", 7));
+    }
+
+    @Test
+    void lateKillQueryDoesNotLoseAComputedSetting() {
+        ScriptedClient client = connect(follower);
+        runAll(client, "SET sort_buffer_size = 0 + 7");
+        follower.scriptedEngine().failNext(SETTING_QUERY, ProxyErrors.interrupted());
+
+        runAll(client, "BEGIN");
+
+        assertThat(run(client, READ).row()).contains("7");
+    }
+
+    @Test
+    void computedSettingThatTheLocalEngineCannotReportEndsTheSession() {
+        ScriptedClient client = connect(follower);
+        runAll(client, "SET sort_buffer_size = 0 + 7");
+        follower.scriptedEngine().failNext(SETTING_QUERY, new ErrPacket(1037, "HY001", "Out of memory"));
+
+        assertThat(run(client, "BEGIN")).isEqualTo(Answer.STATE_LOST);
     }
 
     @Test
