@@ -130,12 +130,13 @@ class NodeMetricsTest {
     void everyMetricHasHelpText() {
         String text = metrics.scrape();
         Set<String> namesWithHelp = text.lines()
-                .filter(line -> line.startsWith("# HELP shareddb"))
+                .filter(line -> line.matches("# HELP shareddb\\S+ \\S.*")) // A missing description leaves a blank text.
                 .map(line -> line.split(" ", 4)[2])
                 .collect(Collectors.toSet());
         assertThat(text.lines()
                         .filter(line -> line.startsWith("# TYPE shareddb"))
                         .map(line -> line.split(" ", 4)[2]))
+                .isNotEmpty()
                 .allMatch(namesWithHelp::contains);
     }
 
