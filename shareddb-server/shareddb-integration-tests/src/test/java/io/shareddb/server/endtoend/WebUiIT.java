@@ -257,6 +257,20 @@ class WebUiIT {
     }
 
     @Test
+    void tableListShowsNoRowCountForAView() throws Exception {
+        execute("CREATE VIEW shop.everyone AS SELECT * FROM shop.customers");
+        try {
+            browser.open(pageUrl(cluster.leader().index(), "data/shop/customers"));
+            assertThat(browser.page()
+                            .locator(".table-list a:has-text('everyone') small")
+                            .textContent())
+                    .isEqualTo("view");
+        } finally {
+            execute("DROP VIEW shop.everyone");
+        }
+    }
+
+    @Test
     void editedRowIsReplicatedToAllNodes() throws Exception {
         browser.open(pageUrl(cluster.follower().index(), "data/shop/customers"));
         cell("Lyon").dblclick();

@@ -48,7 +48,7 @@ function TableList({ databases, current }) {
           <a href=${href(['data', ...pathOf(db, table)])} aria-current=${current === pathOf(db, table).join('.') ? 'page' : undefined}>
             <${Icon} name="table" size=${14} />
             <span class="name" title=${labelOf(table)}>${visible(labelOf(table))}</span>
-            <small>${compact(table.rows)}</small>
+            <small>${table.kind === 'view' ? 'view' : compact(table.rows)}</small>
           </a>
         </li>`)}
       </ul>
