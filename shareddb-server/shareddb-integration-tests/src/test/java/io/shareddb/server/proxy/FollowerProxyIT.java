@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
-import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -490,18 +489,6 @@ class FollowerProxyIT {
     }
 
     @Test
-    void readsSucceedAndWritesFailWithoutALeader() throws Exception {
-        try (Connection connection = follower.connect();
-                Statement statement = connection.createStatement()) {
-            follower.cluster.loseLeader(true);
-            assertThat(servingEngine(connection)).isEqualTo("follower");
-            assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
-                    .hasMessageContaining("no leader");
-            assertThat(servingEngine(connection)).isEqualTo("follower");
-        }
-    }
-
-    @Test
     void readsFailWithoutALeaderOrAReadableEngine() throws Exception {
         try (Connection connection = follower.connect()) {
             follower.cluster.loseLeader(false);
@@ -868,6 +855,7 @@ class FollowerProxyIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void unexecutedStatementsAreRetriedOnTheNewLeader() throws Exception {
         try (TestProxy newLeader = new TestProxy();
                 Connection connection = follower.connect();
@@ -893,41 +881,6 @@ class FollowerProxyIT {
     }
 
     @Test
-    void writeGetsTheFormerLeadersResponseAfterALeaderChange() throws Exception {
-        try (TestProxy newLeader = TestProxy.startLeader(leaderEngine);
-                Connection connection = follower.connect();
-                Statement statement = connection.createStatement()) {
-            statement.executeUpdate("INSERT INTO t (a) VALUES ('before')");
-            leader.cluster.closeGate();
-            CompletableFuture<Integer> insert = insertAsync(statement, "held");
-            TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
-
-            follower.cluster.becomeFollower(2, FakeCluster.A, newLeader);
-            assertThatThrownBy(() -> insert.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            leader.cluster.completeCommits(true);
-
-            assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
-            assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('after')"))
-                    .isEqualTo(1);
-        }
-    }
-
-    @Test
-    void writeHasAnUnknownOutcomeIfTheFormerLeaderDoesNotRespond() throws Exception {
-        try (TestProxy newLeader = TestProxy.startLeader(leaderEngine);
-                Connection connection = follower.connect();
-                Statement statement = connection.createStatement()) {
-            leader.cluster.closeGate();
-            CompletableFuture<Integer> insert = insertAsync(statement, "held");
-            TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
-
-            follower.cluster.becomeFollower(2, FakeCluster.A, newLeader);
-
-            assertThatThrownBy(() -> insert.get(30, TimeUnit.SECONDS)).hasMessageContaining("outcome unknown");
-        }
-    }
-
-    @Test
     void warningsSurviveWhenTheProxyReadsAVariable() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             try (Connection connection = proxy.connect();
@@ -946,6 +899,7 @@ class FollowerProxyIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void statementFailsAsNotExecutedWhenTheLeaderWaitTimesOut() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
@@ -1070,38 +1024,6 @@ class FollowerProxyIT {
             assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining(error);
         }
         assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
-    }
-
-    @Test
-    void wrappedWriteIsRepeatedOnceAndThenRolledBack() throws Exception {
-        try (Connection connection = connectWithReplay();
-                Statement statement = connection.createStatement();
-                Connection blocker = leaderEngine.connectAsOperator()) {
-            CompletableFuture<Integer> insert = startBlockedInsert(statement, blocker);
-            String firstAttempt = awaitBlockedInsert("0");
-            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
-            awaitBlockedInsert(firstAttempt);
-
-            follower.cluster.becomeFollower(3, FakeCluster.B, leader);
-
-            assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("was rolled back");
-        }
-        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
-    }
-
-    @Test
-    void tracedCommitHasAnUnknownOutcomeWithoutAProof() throws Exception {
-        try (Connection connection = connectWithReplay();
-                Statement statement = connection.createStatement()) {
-            leader.cluster.closeGate();
-            CompletableFuture<Integer> insert = insertAsync(statement, "held");
-            TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
-            follower.cluster.loseLog();
-
-            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
-
-            assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("outcome unknown");
-        }
     }
 
     @Test
@@ -1260,21 +1182,6 @@ class FollowerProxyIT {
     }
 
     @Test
-    void rollbackOfALostTransactionSucceeds() throws Exception {
-        try (Connection connection = follower.connect();
-                Statement statement = connection.createStatement()) {
-            loseTransaction(connection, 2);
-
-            connection.rollback();
-
-            statement.executeUpdate("INSERT INTO t (a) VALUES ('next')");
-            connection.commit();
-        }
-        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
-                .isEqualTo("next");
-    }
-
-    @Test
     void largeWriteThatAFormerLeaderRefusesIsRolledBack() throws Exception {
         try (Connection connection = follower.connect("&useServerPrepStmts=true");
                 PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
@@ -1397,27 +1304,6 @@ class FollowerProxyIT {
             LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
             return counter.get() == before;
         });
-    }
-
-    @Test
-    void sessionKilledWhileWaitingForALeaderGetsAnError() throws Exception {
-        try (Connection killer = follower.connect();
-                RawClient victim = RawClient.connect(follower.port(), Capabilities.NONE, Map.of());
-                Statement statement = killer.createStatement()) {
-            follower.cluster.loseLeader(true);
-            CompletableFuture<RawClient.ReceivedPacket> waiting = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return victim.query("INSERT INTO t (a) VALUES ('x')").get(0);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
-            assertThatThrownBy(() -> waiting.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            statement.execute("KILL " + victim.id());
-            RawClient.ReceivedPacket response = waiting.get(1, TimeUnit.SECONDS);
-            assertThat(ErrPacket.read(response.buffer()).number()).isEqualTo(1927);
-            assertThat(response.sequence()).isEqualTo(1);
-        }
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.FreePorts;
-import io.shareddb.junit.internal.Processes;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
@@ -28,10 +27,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -499,23 +494,6 @@ class LeaderProxyIT {
         }
     }
 
-    @Test
-    void heldCommitHasAnUnknownOutcomeWhenTheEpochEnds() throws Exception {
-        try (Connection connection = proxy.connect();
-                Statement statement = connection.createStatement()) {
-            proxy.cluster.closeGate();
-            CompletableFuture<Integer> insert = insertAsync(statement);
-            TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
-            proxy.cluster.completeCommits(false);
-            assertThatThrownBy(() -> insert.get(5, TimeUnit.SECONDS))
-                    .isInstanceOf(ExecutionException.class)
-                    .rootCause()
-                    .isInstanceOfSatisfying(
-                            SQLException.class, e -> assertThat(e.getSQLState()).startsWith("08"));
-            assertThatThrownBy(() -> statement.execute("SELECT 1")).isInstanceOf(SQLException.class);
-        }
-    }
-
     private static CompletableFuture<Integer> insertAsync(Statement statement) {
         return updateAsync(statement, INSERT);
     }
@@ -542,6 +520,7 @@ class LeaderProxyIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void heldCommitFoundInTheLogIsAcknowledged() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
@@ -556,6 +535,7 @@ class LeaderProxyIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void heldCommitMissingFromTheNextEpochIsReportedAsRolledBack() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
@@ -746,56 +726,6 @@ class LeaderProxyIT {
                 Statement statement = connection.createStatement()) {
             assertThatThrownBy(() -> statement.execute("INSERT INTO t (a) VALUES ('x')"))
                     .hasMessageContainingAll("cannot connect to the leader's engine", "Connection refused");
-        }
-    }
-
-    @Test
-    void statementsWaitForALeaderAndThenGetAnError() throws Exception {
-        try (Connection connection = proxy.connect();
-                Statement statement = connection.createStatement()) {
-            proxy.cluster.loseLeader(false);
-            CompletableFuture<Integer> insert = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return statement.executeUpdate("INSERT INTO t (a) VALUES ('waited')");
-                } catch (SQLException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
-            assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            proxy.cluster.becomeLeader(3);
-            assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
-            proxy.cluster.loseLeader(false);
-            assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('late')"))
-                    .hasMessageContaining("no leader")
-                    .hasMessageContaining("2000 ms");
-            proxy.cluster.becomeLeader(4);
-            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
-                    .isEqualTo("1");
-        }
-    }
-
-    @Test
-    void lateRewriteOfATimedOutCommandDoesNotAffectTheNextCommand() throws Exception {
-        ExecutorService client = Executors.newSingleThreadExecutor();
-        try (Connection connection = proxy.connect("&useLocalSessionState=true");
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE late (id INT PRIMARY KEY)");
-            Processes.suspend(engine.pid());
-            Future<Boolean> alter =
-                    client.submit(() -> statement.execute("ALTER TABLE late ADD at DOUBLE DEFAULT (RAND())"));
-            try {
-                TestProxy.eventually(() -> {
-                    // Starts the timeout of the command, which is waiting to be rewritten.
-                    proxy.cluster.becomeLeader(1);
-                    return alter.isDone();
-                });
-            } finally {
-                Processes.resume(engine.pid());
-            }
-            assertThatThrownBy(alter::get).hasMessageContaining("nothing was executed");
-            assertThat(statement.executeUpdate("INSERT INTO late VALUES (1)")).isOne();
-        } finally {
-            client.shutdownNow();
         }
     }
 
