@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Takes the screenshots of the documentation from a small shop under load. CONTRIBUTING.md has the command. */
+/** Takes the screenshots of the documentation from a small shop under load. suites.md has the command. */
 @OnFeatureCluster
 class Screenshots {
 
