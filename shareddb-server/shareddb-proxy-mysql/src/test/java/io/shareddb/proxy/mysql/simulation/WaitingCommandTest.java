@@ -87,11 +87,12 @@ class WaitingCommandTest extends SessionFixture {
 
     @Test
     void errorOfAnAbandonedStepDoesNotFailTheNextCommand() {
-        ScriptedClient client = connect(leader);
-        leader.scriptedEngine().block(DDL_CONTEXT_QUERY);
-        leader.scriptedEngine().failNext(DDL_CONTEXT_QUERY, DENIED);
-        var abandoned = start(client, "ALTER TABLE t ADD w INT");
-        runAll(connect(leader), "KILL QUERY " + client.id());
+        ScriptedClient client = connect(follower);
+        runAll(client, "SET shareddb_transaction_replay = ON"); // A step then opens a transaction for each write.
+        leader.scriptedEngine().block("START TRANSACTION");
+        leader.scriptedEngine().failNext("START TRANSACTION", DENIED);
+        var abandoned = start(client, SECOND_INSERT);
+        runAll(connect(follower), "KILL QUERY " + client.id());
         assertThat(abandoned).isCompletedWithValue(Answer.INTERRUPTED);
         var next = start(client, INSERT);
         assertThat(next).isNotDone();
