@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
@@ -274,10 +275,7 @@ final class SessionVariableTracker {
         if (result.isLost()) {
             state.lost().add(StateKind.SETTING);
         } else if (result.error().isPresent()) {
-            // The engine skips an executable comment that sets a variable of another engine.
-            if (!ProxyErrors.isNoSessionVariable(result.error().get())) {
-                markNotReplayable();
-            }
+            onVariableUnreadable(result.error().get());
         } else if (TrackedChanges.isTrackingVariable(variable)) {
             String value = result.value().orElse("");
             // After a failure, the engine may still have the proxy's value.
@@ -288,6 +286,15 @@ final class SessionVariableTracker {
             boolean upToDate = isUpToDate();
             recordValue(variable, result.value(), result.numeric());
             markUpToDateIf(upToDate);
+        }
+    }
+
+    private void onVariableUnreadable(ErrPacket error) {
+        if (ProxyErrors.isPasswordExpired(error)) { // The session must survive, so that it can change its password.
+            state.pins().add(SessionPin.of(StateKind.SETTING), session.metrics());
+        } else if (!ProxyErrors.isNoSessionVariable(
+                error)) { // An executable comment may name another engine's variable.
+            markNotReplayable();
         }
     }
 
