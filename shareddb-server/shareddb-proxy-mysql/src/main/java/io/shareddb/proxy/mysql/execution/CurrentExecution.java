@@ -9,6 +9,7 @@ import io.shareddb.proxy.mysql.command.DisplayedStatement;
 import io.shareddb.proxy.mysql.command.LongStatement;
 import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -154,6 +155,7 @@ public final class CurrentExecution {
             request.prepared().markLongDataLost();
         }
         if (request != null && request.large() && client.commands().isForwarding()) {
+            Objects.requireNonNull(execution).markRefused();
             refuseWhenSent(error);
         } else if (request != null && !request.hasResponse()) {
             client.finish(); // The client expects no response.

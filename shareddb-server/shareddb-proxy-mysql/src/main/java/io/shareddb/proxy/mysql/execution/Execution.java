@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * Waiting ⇄ Sent → Tracking → Done      A lost or refused command is Waiting again.
  * Waiting ⇄ Resolving                   A command can be cancelled in any state.
+ * Waiting → Refused → Done
  * </pre>
  */
 public final class Execution {
@@ -39,6 +40,9 @@ public final class Execution {
 
     /** The command or its transaction was lost, and must not be sent before the log has shown its outcome. */
     private record Resolving() implements Progress {}
+
+    /** A large command has failed, and its client gets the error after it has sent the rest. */
+    private record Refused() implements Progress {}
 
     /** The response is complete, and the proxy reads back the session state. */
     private record Tracking() implements Progress {}
@@ -99,7 +103,7 @@ public final class Execution {
         if (isResolving()) {
             return SessionActivity.Phase.WAITING_FOR_LOG;
         }
-        return isWaiting() ? SessionActivity.Phase.WAITING_FOR_NODE : SessionActivity.Phase.IDLE;
+        return isOpen() ? SessionActivity.Phase.WAITING_FOR_NODE : SessionActivity.Phase.IDLE;
     }
 
     SwitchoverHold hold() {
@@ -161,6 +165,12 @@ public final class Execution {
 
     void resume() {
         change(Resolving.class, new Waiting());
+    }
+
+    /** Keeps a command that has failed from being sent, while its remaining bytes are discarded. */
+    void markRefused() {
+        detachResponse();
+        progress = new Refused();
     }
 
     private void change(Class<? extends Progress> expected, Progress next) {

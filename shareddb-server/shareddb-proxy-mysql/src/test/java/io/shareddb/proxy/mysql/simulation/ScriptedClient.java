@@ -1,6 +1,8 @@
 package io.shareddb.proxy.mysql.simulation;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.shareddb.protocol.command.ComQuery;
@@ -14,9 +16,12 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.PrepareOk;
 import io.shareddb.protocol.packet.ResponseCollector;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.PayloadDecoder;
+import io.shareddb.protocol.wire.PayloadEncoder;
+import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.proxy.mysql.simulation.SimulatedSocket.Connection;
 import java.time.Duration;
 import java.util.Objects;
@@ -109,6 +114,24 @@ final class ScriptedClient extends SimpleChannelInboundHandler<ByteBuf> {
         decoder().sequence().reset();
         connection.client().writeAndFlush(command);
         return started.answer();
+    }
+
+    /** Sends the start of an execution that is too long for the proxy's buffer. The test expects no answer. */
+    void beginLargeExecution() {
+        ByteBuf start = Unpooled.buffer()
+                .writeMediumLE(2 * CommandStream.MAX_BUFFERED_BYTES)
+                .writeByte(0);
+        new StatementCommand.ComStmtExecute(lastStatementId, 0, 1, Bytes.of(new byte[100_000])).write(start);
+        sendBytes(start);
+    }
+
+    /** Continues a large command with bytes that look like a query. */
+    void continueWithQuery(String sql) {
+        sendBytes(PayloadEncoder.frame(ByteBufAllocator.DEFAULT, ComQuery.of(sql), new SequenceCounter()));
+    }
+
+    private void sendBytes(ByteBuf bytes) {
+        connection.client().pipeline().firstContext().writeAndFlush(bytes); // This bypasses the encoder.
     }
 
     private PayloadDecoder decoder() {

@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.hazard.HazardCheck;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Finding;
 import io.shareddb.engine.mysql.hazard.HazardCheck.Hazard;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.simulation.SimulatedSocket.Connection;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,23 @@ class WaitingCommandTest extends SessionFixture {
 
         assertThat(answer).isCompletedWithValue(Answer.KILLED);
         assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void restOfARefusedLargeCommandNeverRuns() {
+        ScriptedClient client = connect(follower);
+        assertThat(settled(client.prepare(INSERT))).isCompletedWithValue(Answer.OK);
+        cluster.loseLeader();
+        cluster.backends().forEach(Connection::cut);
+        settle();
+        client.beginLargeExecution();
+        advance(LEADER_WAIT);
+
+        elect(successor);
+        client.continueWithQuery(SECOND_INSERT);
+        settle();
+
+        assertThat(successor.scriptedEngine().executed("INSERT")).isEmpty();
     }
 
     @Test
@@ -190,6 +208,15 @@ class WaitingCommandTest extends SessionFixture {
         follower.scriptedEngine().failNext(SETTING_QUERY, new ErrPacket(1037, "HY001", "Out of memory"));
 
         assertThat(run(client, "BEGIN")).isEqualTo(Answer.STATE_LOST);
+    }
+
+    @Test
+    void sessionWithAnExpiredPasswordReachesTheLeaderAfterAComputedSetting() {
+        ScriptedClient client = connect(follower);
+        runAll(client, "SET sort_buffer_size = 0 + 7");
+        follower.scriptedEngine().failNext(SETTING_QUERY, new ErrPacket(1820, "HY000", "You must SET PASSWORD"));
+
+        assertThat(run(client, INSERT)).isEqualTo(Answer.OK);
     }
 
     @Test
