@@ -135,8 +135,9 @@ final class ForwardingPath extends BackendPath {
             if (ProxyErrors.isStateLost(error)) {
                 session.client().closeAfterCommand();
             }
-            if (ProxyErrors.isConnectionLost(error)) {
-                events.disconnect(this); // The client's driver reports the lost connection itself.
+            if (ProxyErrors.isConnectionLost(error) || error.equals(ProxyErrors.killed())) {
+                // The client's driver reports the lost connection itself. A killed command may have committed.
+                events.disconnect(this);
                 return true;
             }
             return false;

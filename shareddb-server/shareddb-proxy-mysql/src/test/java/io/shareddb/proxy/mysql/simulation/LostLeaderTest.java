@@ -80,6 +80,21 @@ class LostLeaderTest extends SessionFixture {
         assertThat(answer).isCompletedWithValue(Answer.CLOSED);
     }
 
+    @Test
+    void killOnTheLeaderDoesNotDenyACommit() {
+        runAll(client, SECOND_INSERT);
+        Connection writer = leader.scriptedEngine().connections().get(0);
+        writer.client().config().setAutoRead(false); // The engine commits, but its OK stays in the socket.
+        var answer = start(client, INSERT);
+
+        runAll(connect(leader), "KILL 1");
+        writer.cut();
+        settle();
+
+        assertThat(committed()).contains(1);
+        assertThat(answer).isCompletedWithValue(Answer.CLOSED);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {SECOND_INSERT, READ, "COMMIT"})
     void nextStatementReportsALostTransaction(String sql) {

@@ -1,10 +1,12 @@
 package io.shareddb.proxy.mysql.simulation;
 
+import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.simulation.SimulatedLog.Transaction;
 import io.shareddb.proxy.mysql.simulation.Workload.Action;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -18,6 +20,9 @@ final class Schedule {
 
     /** The actions that must succeed once the cluster has recovered. */
     private static final List<Action> PROBE = List.of(Action.WRITE, Action.TRANSACTION, Action.READ);
+
+    /** The faults that must cause no error at all. */
+    private static final Set<Fault> INVISIBLE = EnumSet.of(Fault.SWITCH_OVER, Fault.RELEASE_BACKENDS, Fault.THROTTLE);
 
     enum Fault {
         LOSE_BACKEND,
@@ -37,6 +42,8 @@ final class Schedule {
         THROTTLE,
         KILL_QUERY,
         KILL_CONNECTION,
+        /** An administrator on the leader kills a forwarded session, or its statement. */
+        KILL_ON_LEADER,
         CLOSE_CLIENT
     }
 
@@ -83,8 +90,8 @@ final class Schedule {
             outstanding.add(workload.perform(application.actions()));
         }
         int steps = runUntilAnswered(injections);
-        if (injections.stream().allMatch(injection -> injection.fault() == Fault.THROTTLE)) {
-            workloads.forEach(workload -> requireNoFailure(workload, "without a fault"));
+        if (injections.stream().allMatch(injection -> INVISIBLE.contains(injection.fault()))) {
+            workloads.forEach(workload -> requireNoFailure(workload, "without a cause"));
         }
         scheduler.advance(SimulatedCluster.LONG_TIME);
         probe();
@@ -177,6 +184,11 @@ final class Schedule {
             case THROTTLE -> leader.throttle(Duration.ofMillis(50));
             case KILL_QUERY -> client.ifPresent(target -> kill(victim.node(), target, true));
             case KILL_CONNECTION -> client.ifPresent(target -> kill(victim.node(), target, false));
+            case KILL_ON_LEADER ->
+                pick(leader.sessions().all().stream()
+                                .filter(SessionHandle::isPeer)
+                                .toList())
+                        .ifPresent(session -> kill(session, random.nextBoolean()));
             case CLOSE_CLIENT -> client.ifPresent(ScriptedClient::close);
         }
     }
@@ -193,15 +205,15 @@ final class Schedule {
         node.sessions().forEach(session -> session.checkIdle(soonNanos, true));
     }
 
-    /** Acts as a {@code KILL} that has passed its check of the privileges. Its sender must get an answer too. */
     private void kill(SimulatedNode node, ScriptedClient target, boolean queryOnly) {
         if (target.isLoggedIn()) {
-            node.sessions()
-                    .find(target.id())
-                    .ifPresent(session -> outstanding.add(session.kill(queryOnly)
-                            .handle((error, failure) -> true)
-                            .toCompletableFuture()));
+            node.sessions().find(target.id()).ifPresent(session -> kill(session, queryOnly));
         }
+    }
+
+    /** Acts as a {@code KILL} that has passed its check of the privileges. Its sender must get an answer too. */
+    private void kill(SessionHandle session, boolean queryOnly) {
+        outstanding.add(session.kill(queryOnly).handle((error, failure) -> true).toCompletableFuture());
     }
 
     private <T> Optional<T> pick(List<T> candidates) {
