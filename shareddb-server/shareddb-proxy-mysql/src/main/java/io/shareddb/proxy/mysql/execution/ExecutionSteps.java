@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes a session's current command to a backend. The constructor lists all steps in their order, and the last one
- * sends the command. Event loop only.
+ * sends the command. {@link CommandExecutor#start} is the way in. A follower's backend may be the leader's proxy, which
+ * then runs the same steps for its own engine. Event loop only.
  *
  * <p>Each pass over the list reads the node's role again, and ends at the first step that has work to do. After that
  * work, another pass begins, so a step must have nothing to do once it has succeeded. Only one step of a session runs
@@ -138,12 +139,12 @@ final class ExecutionSteps implements Execution.Listener {
                 onWriter(continuity::proveReadOnly),
                 onWriter(continuity::sendDeferredBegin),
                 onWriter(continuity::replay),
-                onLeadersProxy(continuity.wrapper()::begin),
+                whenForwarding(continuity.wrapper()::begin),
                 onAny((execution, command, backend) -> Diagnostics.clearWarnings(session, command, backend)),
                 // Check the command.
                 onReader(programs::checkRead),
-                onLeadersProxy(programs::awaitDefinitions),
-                onLeadersProxy(programs::reportMissingCounts),
+                whenForwarding(programs::awaitDefinitions),
+                whenForwarding(programs::reportMissingCounts),
                 onLeadersEngine((execution, command, backend) -> HazardStep.run(session, command, backend)),
                 onLeadersEngine((execution, command, backend) -> DdlRewriter.run(session, execution, command, backend)),
                 onLeadersEngine(programs::requireDefinitions),
@@ -153,6 +154,7 @@ final class ExecutionSteps implements Execution.Listener {
                 this::send);
     }
 
+    /** Skips {@code step} for a fetch or a reset, which continues an execution on the same backend. */
     private static Step unlessContinuation(BiFunction<Execution, Backend, StepResult> step) {
         return pass -> pass.execution.request().isContinuation() ? NEXT : step.apply(pass.execution, pass.backend());
     }
@@ -173,7 +175,7 @@ final class ExecutionSteps implements Execution.Listener {
         return on(route -> route.role() == ConnectionRole.WRITER && route.local(), step);
     }
 
-    private static Step onLeadersProxy(CommandStep step) {
+    private static Step whenForwarding(CommandStep step) {
         return on(route -> !route.local(), step);
     }
 
@@ -240,7 +242,7 @@ final class ExecutionSteps implements Execution.Listener {
             lossHandler.failUnsent(owner, failure.error());
         } else if (result instanceof End end) {
             end.action().run();
-        } else {
+        } else { // The result is Wait.
             startTimer(owner);
         }
     }
@@ -365,6 +367,7 @@ final class ExecutionSteps implements Execution.Listener {
                 : new End(() -> completeLogin(backend));
     }
 
+    /** Sends the command, unless it asks for warnings or counts that this backend lacks. */
     private void sendCommand(Execution execution, ClientCommand command, Backend backend) {
         if (!Diagnostics.answer(session, execution, command, backend, active::fail)) {
             BackendPath path = backend.route().local() ? enginePath : forwardingPath;

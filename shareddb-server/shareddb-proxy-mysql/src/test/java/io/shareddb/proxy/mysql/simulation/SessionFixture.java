@@ -60,6 +60,7 @@ abstract class SessionFixture {
     /** Runs a statement that must be answered without the passage of time. */
     Answer run(ScriptedClient client, String sql) {
         CompletableFuture<Answer> answer = start(client, sql);
+        assertThat(cluster.scheduler().violations()).isEmpty();
         assertThat(answer).as(sql).isDone();
         return answer.join();
     }
