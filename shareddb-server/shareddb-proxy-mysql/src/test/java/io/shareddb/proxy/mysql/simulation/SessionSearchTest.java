@@ -11,6 +11,7 @@ import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -38,6 +39,13 @@ class SessionSearchTest {
     /** The number of steps of an average action, which spreads the faults over a whole schedule. */
     private static final int STEPS_PER_ACTION = 25;
 
+    private static final List<Fault> FAULTS = List.of(Fault.values());
+
+    /** The actions to choose from. Transactions have the most orders of events, so they are more frequent. */
+    private static final List<Action> ACTIONS = Stream.concat(
+                    Stream.of(Action.values()), Collections.nCopies(3, Action.TRANSACTION).stream())
+            .toList();
+
     @TempDir
     private Path directory;
 
@@ -62,7 +70,7 @@ class SessionSearchTest {
         List<Injection> injections = new ArrayList<>();
         int step = random.nextInt(steps);
         for (int faults = 1 + random.nextInt(3); faults > 0; faults--) {
-            injections.add(new Injection(step, Fault.values()[random.nextInt(Fault.values().length)]));
+            injections.add(new Injection(step, FAULTS.get(random.nextInt(FAULTS.size()))));
             step += random.nextInt(2 * STEPS_PER_ACTION); // A further fault tends to hit the recovery.
         }
         Schedule schedule = new Schedule(directory.resolve("run"), applications, random);
@@ -71,8 +79,8 @@ class SessionSearchTest {
     }
 
     private static Application randomApplication(Random random) {
-        List<Action> actions = random.ints(1 + random.nextInt(4), 0, Action.values().length + 3)
-                .mapToObj(index -> index < Action.values().length ? Action.values()[index] : Action.TRANSACTION)
+        List<Action> actions = random.ints(1 + random.nextInt(4), 0, ACTIONS.size())
+                .mapToObj(ACTIONS::get)
                 .toList();
         return new Application(random.nextInt(3), random.nextBoolean(), actions);
     }

@@ -75,7 +75,7 @@ class RedoLogCopyTest {
             }
         }
 
-        assertThatCopyIsUnrolled(ByteBuffer.wrap(Files.readAllBytes(directory.resolve("copy"))));
+        assertThatCopyIsUnrolled(Files.readAllBytes(directory.resolve("copy")));
     }
 
     @Test
@@ -143,23 +143,24 @@ class RedoLogCopyTest {
         return new RedoLogCopy(save(), directory.resolve("copy"));
     }
 
-    private ByteBuffer copy() throws IOException {
+    private byte[] copy() throws IOException {
         try (RedoLogCopy copy = open()) {
             copy.copyUpTo(lsn);
         }
-        return ByteBuffer.wrap(Files.readAllBytes(directory.resolve("copy")));
+        return Files.readAllBytes(directory.resolve("copy"));
     }
 
     /** Finds the checkpoint in the copy as a recovery does, through the LSN in its header. */
-    private void assertThatCopyIsUnrolled(ByteBuffer copy) {
+    private void assertThatCopyIsUnrolled(byte[] copy) {
+        ByteBuffer header = ByteBuffer.wrap(copy);
         CRC32C crc = new CRC32C();
-        crc.update(copy.array(), 0, 508);
-        assertThat(copy.getInt(508)).isEqualTo((int) crc.getValue());
-        assertThat(copy.capacity() % BLOCK_BYTES).isZero();
-        int start = HEADER_BYTES + (int) (checkpointLsn - copy.getLong(8));
+        crc.update(copy, 0, 508);
+        assertThat(header.getInt(508)).isEqualTo((int) crc.getValue());
+        assertThat(copy.length % BLOCK_BYTES).isZero();
+        int start = HEADER_BYTES + (int) (checkpointLsn - header.getLong(8));
         int end = start + unrolled.size();
-        assertThat(Arrays.copyOfRange(copy.array(), start, end)).isEqualTo(unrolled.toByteArray());
-        assertThat(Arrays.copyOfRange(copy.array(), end, copy.capacity()))
+        assertThat(Arrays.copyOfRange(copy, start, end)).isEqualTo(unrolled.toByteArray());
+        assertThat(Arrays.copyOfRange(copy, end, copy.length))
                 .hasSizeGreaterThanOrEqualTo(CAPACITY)
                 .containsOnly(0);
     }
