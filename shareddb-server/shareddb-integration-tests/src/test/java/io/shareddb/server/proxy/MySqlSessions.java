@@ -219,6 +219,7 @@ final class MySqlSessions implements SessionFamily {
         private boolean hasLongData;
         private boolean opens;
         private boolean hasCursor;
+        private boolean mayBeReadOnly;
 
         Connected(ResponseRecorder session) {
             this.session = session;
@@ -226,6 +227,12 @@ final class MySqlSessions implements SessionFamily {
 
         @Override
         public List<String> run(String text, boolean prepared) throws Exception {
+            mayBeReadOnly |= text.contains("READ ONLY");
+            if (mayBeReadOnly && text.matches("\\\\prepare (INSERT|UPDATE) .*")) {
+                // A node prepares outside a lost transaction, so error 1792 would move to the execution.
+                statement = 0;
+                return List.of();
+            }
             String sql = text.contains("{megabyte}") ? text.replace("{megabyte}", "x".repeat(1_100_000)) : text;
             List<String> answer = sql.startsWith("\\")
                     // MySQL repeats the previous statement's warning count in its answer to such a command.
@@ -294,6 +301,7 @@ final class MySqlSessions implements SessionFamily {
             if (text.startsWith("\\prepare") || (text.equals("\\execute") && hasLongData)) {
                 statement = 0;
             }
+            mayBeReadOnly |= text.contains("READ ONLY");
             opens |= text.equals("\\open");
             hasCursor &= !text.equals("\\execute");
             if (claim == Claim.ROLLED_BACK) {
