@@ -77,8 +77,8 @@ final class BackendDrain {
     }
 
     /**
-     * Closes the reader before it is used with {@code role}, if the session's default database was dropped. A connection
-     * cannot deselect its database, so it must be replaced.
+     * Closes the reader before it is used with {@code role}, if the session's default database was dropped. A
+     * connection cannot deselect its database, so it must be replaced.
      */
     void closeReaderOfDroppedDatabase(ConnectionRole role) {
         Backend reader = role == ConnectionRole.READER ? backends.get(role) : null;

@@ -69,7 +69,7 @@ final class Continuity {
     }
 
     /** The step that opens the client's transaction in a round trip of its own, if the command cannot carry it. */
-    StepResult sendDeferredBegin(Execution execution, ClientCommand command, Backend writer) {
+    StepResult sendDeferredBegin(ClientCommand command, Backend writer) {
         DeferredBegin begin = session.state().deferredBegin();
         if (!begin.isPending() || (begin.isPendingOn(writer) && command.allowsPreamble())) {
             return NEXT;
@@ -90,7 +90,7 @@ final class Continuity {
     }
 
     /** The step that repeats a lost transaction, if a verdict has allowed that. */
-    StepResult replay(Execution execution, ClientCommand command, Backend writer) {
+    StepResult replay(Backend writer) {
         if (!isReplayDue()) {
             return NEXT;
         }
@@ -269,7 +269,7 @@ final class Continuity {
      * The step that precedes the repetition of an interrupted read. It prepares the read in a read-only transaction,
      * which fails if any of its views or functions can write.
      */
-    StepResult proveReadOnly(Execution execution, ClientCommand command, Backend backend) {
+    StepResult proveReadOnly(ClientCommand command, Backend backend) {
         if (!mayHaveWritten) {
             return NEXT;
         }

@@ -1,5 +1,12 @@
 package io.shareddb.proxy.mysql.execution;
 
+import static io.shareddb.proxy.mysql.execution.ExecutionSteps.Scope.ALWAYS;
+import static io.shareddb.proxy.mysql.execution.ExecutionSteps.Scope.COMMAND;
+import static io.shareddb.proxy.mysql.execution.ExecutionSteps.Scope.FORWARDED;
+import static io.shareddb.proxy.mysql.execution.ExecutionSteps.Scope.NEW_REQUEST;
+import static io.shareddb.proxy.mysql.execution.ExecutionSteps.Scope.ON_LEADER;
+import static io.shareddb.proxy.mysql.execution.ExecutionSteps.Scope.ON_READER;
+import static io.shareddb.proxy.mysql.execution.ExecutionSteps.Scope.ON_WRITER;
 import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
 import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
 import static io.shareddb.proxy.mysql.execution.StepResult.WAIT;
@@ -30,8 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,13 +68,20 @@ final class ExecutionSteps implements Execution.Listener {
     private final List<Step> steps;
     private boolean stepRunning;
 
-    private interface Step {
-        StepResult run(Pass pass);
-    }
+    private record Step(Scope scope, Function<Pass, StepResult> action) {}
 
-    /** A step that concerns only a client's command, on the backend that will execute it. */
-    private interface CommandStep {
-        StepResult run(Execution execution, ClientCommand command, Backend backend);
+    /** The passes in which a step runs. The last five scopes concern only a client's command. */
+    enum Scope {
+        ALWAYS,
+        /** The request is not a fetch or a reset, which continue an execution on the same backend. */
+        NEW_REQUEST,
+        COMMAND,
+        ON_READER,
+        ON_WRITER,
+        /** The writer leads to another node's proxy. */
+        FORWARDED,
+        /** The writer leads to this node's engine. */
+        ON_LEADER
     }
 
     /** One pass over the steps. The first steps choose the role and the backend. */
@@ -94,6 +107,26 @@ final class ExecutionSteps implements Execution.Listener {
         Backend backend() {
             return Objects.requireNonNull(backend);
         }
+
+        ClientCommand command() {
+            return (ClientCommand) execution.request();
+        }
+
+        boolean isIn(Scope scope) {
+            boolean isCommand = execution.request() instanceof ClientCommand;
+            return switch (scope) {
+                case ALWAYS -> true;
+                case NEW_REQUEST -> !execution.request().isContinuation();
+                case COMMAND -> isCommand;
+                case ON_READER -> isCommand && role == ConnectionRole.READER;
+                case ON_WRITER -> isCommand && role == ConnectionRole.WRITER;
+                case FORWARDED -> isCommand && !backend().route().local();
+                case ON_LEADER ->
+                    isCommand
+                            && role == ConnectionRole.WRITER
+                            && backend().route().local();
+            };
+        }
     }
 
     ExecutionSteps(
@@ -118,72 +151,41 @@ final class ExecutionSteps implements Execution.Listener {
         this.readGate = new ReadGate(session, watermark);
         SessionSync sync = new SessionSync(session, readGate);
         ProgramSteps programs = new ProgramSteps(session);
+        AutocommitWrapper wrapper = continuity.wrapper();
         this.steps = List.of(
                 // Choose a backend.
-                this::leaveFormerLeader,
-                pass -> lossHandler.reportLostState(pass.execution),
-                pass -> lossHandler.reportLostBackend(pass.execution),
-                this::selectRole,
-                this::readDeferredValues,
-                this::awaitRole,
-                this::fetchReadIndex,
-                this::checkRefusals,
-                this::openBackend,
+                new Step(ALWAYS, this::leaveFormerLeader),
+                new Step(ALWAYS, pass -> lossHandler.reportLostState(pass.execution)),
+                new Step(ALWAYS, pass -> lossHandler.reportLostBackend(pass.execution)),
+                new Step(ALWAYS, this::selectRole),
+                new Step(ALWAYS, this::readDeferredValues),
+                new Step(ALWAYS, this::awaitRole),
+                new Step(ALWAYS, this::fetchReadIndex),
+                new Step(ALWAYS, this::checkRefusals),
+                new Step(ALWAYS, this::openBackend),
                 // Give it the session's state.
-                unlessContinuation(sync::sendPreamble),
-                unlessContinuation(sync::awaitWrites),
-                unlessContinuation(sync::replaySettings),
-                unlessContinuation(sync::selectDatabase),
-                unlessContinuation(sync::prepareStatement),
+                new Step(NEW_REQUEST, pass -> sync.sendPreamble(pass.execution, pass.backend())),
+                new Step(NEW_REQUEST, pass -> sync.awaitWrites(pass.execution, pass.backend())),
+                new Step(NEW_REQUEST, pass -> sync.replaySettings(pass.execution, pass.backend())),
+                new Step(NEW_REQUEST, pass -> sync.selectDatabase(pass.execution, pass.backend())),
+                new Step(NEW_REQUEST, pass -> sync.prepareStatement(pass.execution, pass.backend())),
                 // Give it the session's transaction.
-                onWriter(continuity::proveReadOnly),
-                onWriter(continuity::sendDeferredBegin),
-                onWriter(continuity::replay),
-                whenForwarding(continuity.wrapper()::begin),
-                onAny((execution, command, backend) -> Diagnostics.clearWarnings(session, command, backend)),
+                new Step(ON_WRITER, pass -> continuity.proveReadOnly(pass.command(), pass.backend())),
+                new Step(ON_WRITER, pass -> continuity.sendDeferredBegin(pass.command(), pass.backend())),
+                new Step(ON_WRITER, pass -> continuity.replay(pass.backend())),
+                new Step(FORWARDED, pass -> wrapper.begin(pass.execution, pass.command(), pass.backend())),
+                new Step(COMMAND, pass -> Diagnostics.clearWarnings(session, pass.command(), pass.backend())),
                 // Check the command.
-                onReader(programs::checkRead),
-                whenForwarding(programs::awaitDefinitions),
-                whenForwarding(programs::reportMissingCounts),
-                onLeadersEngine((execution, command, backend) -> HazardStep.run(session, command, backend)),
-                onLeadersEngine((execution, command, backend) -> DdlRewriter.run(session, execution, command, backend)),
-                onLeadersEngine(programs::requireDefinitions),
-                onLeadersEngine(programs::predictEffects),
-                onLeadersEngine(programs::proveLostValues),
-                onLeadersEngine(enginePath::writeMarker),
-                this::send);
-    }
-
-    /** Skips {@code step} for a fetch or a reset, which continues an execution on the same backend. */
-    private static Step unlessContinuation(BiFunction<Execution, Backend, StepResult> step) {
-        return pass -> pass.execution.request().isContinuation() ? NEXT : step.apply(pass.execution, pass.backend());
-    }
-
-    private static Step onAny(CommandStep step) {
-        return on(route -> true, step);
-    }
-
-    private static Step onReader(CommandStep step) {
-        return on(route -> route.role() == ConnectionRole.READER, step);
-    }
-
-    private static Step onWriter(CommandStep step) {
-        return on(route -> route.role() == ConnectionRole.WRITER, step);
-    }
-
-    private static Step onLeadersEngine(CommandStep step) {
-        return on(route -> route.role() == ConnectionRole.WRITER && route.local(), step);
-    }
-
-    private static Step whenForwarding(CommandStep step) {
-        return on(route -> !route.local(), step);
-    }
-
-    private static Step on(Predicate<Backend.Route> applies, CommandStep step) {
-        return pass -> pass.execution.request() instanceof ClientCommand command
-                        && applies.test(pass.backend().route())
-                ? step.run(pass.execution, command, pass.backend())
-                : NEXT;
+                new Step(ON_READER, pass -> programs.checkRead(pass.execution, pass.command())),
+                new Step(FORWARDED, pass -> programs.awaitDefinitions(pass.command())),
+                new Step(FORWARDED, pass -> programs.reportCounts(pass.execution, pass.command(), pass.backend())),
+                new Step(ON_LEADER, pass -> HazardStep.run(session, pass.command(), pass.backend())),
+                new Step(ON_LEADER, pass -> DdlRewriter.run(session, pass.execution, pass.command(), pass.backend())),
+                new Step(ON_LEADER, pass -> programs.requireDefinitions(pass.execution, pass.command())),
+                new Step(ON_LEADER, pass -> programs.predictEffects(pass.command())),
+                new Step(ON_LEADER, pass -> programs.proveValues(pass.execution, pass.command(), pass.backend())),
+                new Step(ON_LEADER, pass -> enginePath.writeMarker(pass.execution, pass.command(), pass.backend())),
+                new Step(ALWAYS, this::send));
     }
 
     // The loop.
@@ -213,7 +215,7 @@ final class ExecutionSteps implements Execution.Listener {
 
     private StepResult runSteps(Pass pass) {
         for (Step step : steps) {
-            StepResult result = step.run(pass);
+            StepResult result = pass.isIn(step.scope()) ? step.action().apply(pass) : NEXT;
             if (!(result instanceof StepResult.Next)) {
                 return result;
             }
@@ -449,7 +451,7 @@ final class ExecutionSteps implements Execution.Listener {
         return unread;
     }
 
-    /** Runs the deferred reads as a step of their own, and then {@code done}. Does nothing while a backend is in use. */
+    /** Runs the deferred reads as a step, and then {@code done}. Does nothing while a backend is in use. */
     void readDeferred(Runnable done) {
         DeferredReads deferred = session.state().deferred();
         Execution execution = active.execution();

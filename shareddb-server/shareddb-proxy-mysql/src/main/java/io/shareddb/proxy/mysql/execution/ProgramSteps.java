@@ -65,7 +65,7 @@ final class ProgramSteps {
      * Sends a read to the leader if it uses a view or a function that needs the leader, or if the definitions are
      * unknown and a leader exists.
      */
-    StepResult checkRead(Execution execution, ClientCommand command, Backend reader) {
+    StepResult checkRead(Execution execution, ClientCommand command) {
         StoredPrograms programs = programs();
         if (programs == null
                 || command.isContinuation()
@@ -94,13 +94,13 @@ final class ProgramSteps {
     // On the way to the leader's proxy.
 
     /** Reloads the definitions before a routine is forwarded, because it may ask for the counts of a local read. */
-    StepResult awaitDefinitions(Execution execution, ClientCommand command, Backend leader) {
+    StepResult awaitDefinitions(ClientCommand command) {
         StoredPrograms programs = command.statement().callsStoredRoutine() ? programs() : null;
         return programs != null && session.cluster().role().readable() ? reload(programs) : NEXT;
     }
 
-    /** Lets the leader check a routine whose definition this node lacks. */
-    StepResult reportMissingCounts(Execution execution, ClientCommand command, Backend leader) {
+    /** Names the counts that the leader lacks, so that it can check a routine whose definition this node lacks. */
+    StepResult reportCounts(Execution execution, ClientCommand command, Backend leader) {
         StoredPrograms programs = command.statement().callsStoredRoutine() ? programs() : null;
         if (programs == null || !programs.isStale()) {
             return NEXT;
@@ -121,7 +121,7 @@ final class ProgramSteps {
      * Holds a call of a routine until the definitions are known, and refuses it at its deadline. The routine could
      * otherwise read or leave session state unnoticed.
      */
-    StepResult requireDefinitions(Execution execution, ClientCommand command, Backend writer) {
+    StepResult requireDefinitions(Execution execution, ClientCommand command) {
         StoredPrograms programs =
                 command.statement().callsStoredRoutine() && command.runsStatement() ? programs() : null;
         if (programs == null || programs.hasLoaded(execution.requireProgramsVersion(programs.version()))) {
@@ -137,7 +137,7 @@ final class ProgramSteps {
     }
 
     /** Predicts how the command's programs may change the session state. Waits if their definitions are loading. */
-    StepResult predictEffects(Execution execution, ClientCommand command, Backend writer) {
+    StepResult predictEffects(ClientCommand command) {
         StoredPrograms programs = programs();
         if (programs == null) {
             return NEXT;
@@ -158,7 +158,7 @@ final class ProgramSteps {
     }
 
     /** Asks the engine whether the session has set a lost value again, which the command or its programs may read. */
-    StepResult proveLostValues(Execution execution, ClientCommand command, Backend writer) {
+    StepResult proveValues(Execution execution, ClientCommand command, Backend writer) {
         LostState lost = session.state().lost();
         if (lost.values().isEmpty()) {
             return NEXT;

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps that bring a backend up to date before a request runs on it. They wait for the transactions that a read must
- * see, replay the session's settings, and prepare the statement. Event loop only.
+ * The steps that bring a backend up to date before a request runs on it. They wait for the transactions that a read
+ * must see, replay the session's settings, and prepare the statement. Event loop only.
  */
 final class SessionSync {
     private static final Logger log = LoggerFactory.getLogger(SessionSync.class);

@@ -54,7 +54,7 @@ sealed interface StepResult {
         return new Pending(work.thenApplyAsync(done -> RESTART, loop));
     }
 
-    /** Returns a future that completes with {@link #RESTART} after {@code delay}, unless its owner completes it first. */
+    /** Returns a future that completes with {@link #RESTART} after {@code delay}. Its owner may complete it sooner. */
     static CompletableFuture<Outcome> delayedRestart(Duration delay, EventLoop loop) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         var timer = loop.schedule(() -> outcome.complete(RESTART), delay.toNanos(), TimeUnit.NANOSECONDS);

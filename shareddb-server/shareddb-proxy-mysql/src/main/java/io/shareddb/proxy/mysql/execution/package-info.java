@@ -10,9 +10,10 @@
  *   <li>{@code ReadGate}, {@code SessionSync}, {@code Diagnostics}, {@code ProgramSteps}, {@code HazardStep} and
  *       {@code DdlRewriter} are the steps on that backend.
  *   <li>A {@code BackendPath} sends the command, and a {@code ResponseListener} follows its response.
- *       {@code EngineResponseListener} holds the OK of a commit. {@code SessionVariableTracker} then records the effects.
- *   <li>{@code ConnectionLossHandler} answers for a lost backend. {@code Continuity} proves the outcome, and repeats the
- *       work from a {@code TransactionJournal} or an {@code AutocommitWrapper}.
+ *       {@code EngineResponseListener} holds the OK of a commit. {@code SessionVariableTracker} then records the
+ *       effects.
+ *   <li>{@code ConnectionLossHandler} answers for a lost backend. {@code Continuity} proves the outcome, and repeats
+ *       the work from a {@code TransactionJournal} or an {@code AutocommitWrapper}.
  * </ul>
  */
 @ApiStatus.Internal
