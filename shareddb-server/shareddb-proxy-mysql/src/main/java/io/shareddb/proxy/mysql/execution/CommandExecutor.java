@@ -337,13 +337,12 @@ public final class CommandExecutor implements Backend.Owner {
             return;
         }
         Execution execution = active.execution();
-        if ((execution != null && execution.isResolving()) || continuity.mayHaveWritten()) {
-            client.close(); // The command may have committed, which an error would deny.
-        } else if (active.current() != null) {
-            // The error replaces the response that the client is waiting for.
-            client.refuseAndClose(ProxyErrors.killed());
-        } else {
+        if (execution == null) {
             client.refuseAndClose(ProxyErrors.killed(), 0);
+        } else if (!execution.wasSent() && !continuity.wrapper().isActive()) {
+            client.refuseAndClose(ProxyErrors.killed()); // The error replaces the response that the client awaits.
+        } else {
+            client.close(); // An error would deny any effect of a command that has reached a backend.
         }
     }
 

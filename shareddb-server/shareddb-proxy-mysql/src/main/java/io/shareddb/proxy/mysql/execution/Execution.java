@@ -74,6 +74,7 @@ public final class Execution {
     private volatile Progress progress = new Waiting(); // Monitoring reads the age of a response from other threads.
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable LongAdder waiters; // Counts this command while the timer runs.
+    private boolean wasSent;
     private boolean requiresLeader;
     private boolean prefersLeader;
     private boolean refusedLocally;
@@ -100,7 +101,7 @@ public final class Execution {
         if (progress instanceof Sent sent) {
             return sent.response().isHeld() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
         }
-        if (isResolving()) {
+        if (progress instanceof Resolving) {
             return SessionActivity.Phase.WAITING_FOR_LOG;
         }
         return isOpen() ? SessionActivity.Phase.WAITING_FOR_NODE : SessionActivity.Phase.IDLE;
@@ -129,9 +130,9 @@ public final class Execution {
         return progress instanceof Waiting;
     }
 
-    /** Returns whether the command is {@linkplain #suspend suspended}. */
-    boolean isResolving() {
-        return progress instanceof Resolving;
+    /** Returns whether any backend has ever received the command. */
+    boolean wasSent() {
+        return wasSent;
     }
 
     /** Returns whether the command has no complete response yet. */
@@ -147,6 +148,7 @@ public final class Execution {
     /** Records that a backend is executing the command, which must be waiting. */
     void markSent(ResponseListener response) {
         change(Waiting.class, new Sent(response));
+        wasSent = true;
     }
 
     /** Detaches from the response. Late events of that response are dropped, and the command may be sent again. */

@@ -132,6 +132,28 @@ class LostLeaderTest extends SessionFixture {
     }
 
     @Test
+    void killedWriteThatAFormerLeaderRefusesIsNotRepeated() {
+        runAll(client, INSERT);
+        ScriptedClient killer = connect(follower);
+        follower.replication().pause();
+        leader.isolate(true);
+        var answer = start(client, SECOND_INSERT);
+        var kill = start(killer, "KILL " + client.id());
+        elect(successor);
+        leader.learnAll(); // The former leader then refuses both the write and its interruption.
+        settle();
+
+        leader.isolate(false);
+        settle();
+        follower.replication().resume();
+        advance(MOMENT);
+
+        assertThat(kill).isDone();
+        assertThat(answer).isCompletedWithValue(Answer.CLOSED);
+        assertThat(committed()).containsExactly(1);
+    }
+
+    @Test
     void formerLeaderMayStillAnswerAWrite() {
         leader.replication().pause();
         var answer = start(client, INSERT);
