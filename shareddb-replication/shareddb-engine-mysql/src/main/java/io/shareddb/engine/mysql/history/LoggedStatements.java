@@ -3,7 +3,9 @@ package io.shareddb.engine.mysql.history;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.log.history.LogHistory.CommitObserver;
+import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.QueryEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds DDL and account statements in the binlog events of committed transactions. Thread-safe. */
@@ -49,7 +52,7 @@ public final class LoggedStatements implements CommitObserver {
 
     /**
      * Detects transactions that may change accounts or privileges, such as {@code GRANT}, {@code ALTER USER} and
-     * {@code FLUSH PRIVILEGES}. Other DDL, such as {@code CREATE TABLE users}, can cause a false positive. A
+     * {@code FLUSH PRIVILEGES}. Other DDL, such as {@code CREATE VIEW users}, can cause a false positive. A
      * transaction that only changes rows never matches. Stateless.
      */
     static final class AccountStatements {
@@ -57,6 +60,7 @@ public final class LoggedStatements implements CommitObserver {
         private static final int CHUNK_BYTES = 4096;
         private static final int MAX_KEYWORD_LENGTH = "privileges".length();
         private static final Set<String> KEYWORDS = Set.of("user", "role", "grant", "revoke", "password", "privileges");
+        private static final Pattern TABLE_STATEMENT = Pattern.compile("(?:create|alter|drop|truncate) table ");
 
         private AccountStatements() {}
 
@@ -74,12 +78,16 @@ public final class LoggedStatements implements CommitObserver {
             if (!cursor.moveToSecondEvent() || cursor.type() != EventType.QUERY) {
                 return false;
             }
-            ByteBuf query = cursor.view();
+            // The rest of the event names the default database, also in the BEGIN of each of MySQL's transactions.
+            ByteBuf query = QueryEvent.text(cursor.view(), Checksum.CRC32).slice();
             int length = query.readableBytes();
             for (int offset = 0; offset < length; offset += CHUNK_BYTES - MAX_KEYWORD_LENGTH) {
                 String lowerCase = query.toString(
                                 offset, Math.min(CHUNK_BYTES, length - offset), StandardCharsets.ISO_8859_1)
                         .toLowerCase(Locale.ROOT);
+                if (offset == 0 && TABLE_STATEMENT.matcher(lowerCase).lookingAt()) {
+                    return false;
+                }
                 if (KEYWORDS.stream().anyMatch(lowerCase::contains)) {
                     return true;
                 }

@@ -31,9 +31,17 @@ class AccountStatementsTest {
         assertThat(statements.accountsSeq()).isEqualTo(1);
     }
 
-    /** Returns an empty first event and a query event. Only the types and lengths in the headers are set. */
+    @Test
+    void namesOfDatabasesAndTablesAreNoAccountChange() {
+        assertThat(AccountStatements.mayChangeAccounts(transaction("BEGIN"))).isFalse();
+        assertThat(AccountStatements.mayChangeAccounts(transaction("CREATE TABLE users (password TEXT)")))
+                .isFalse();
+    }
+
+    /** Returns an empty first event, and a query event in the database {@code users} with an empty checksum. */
     private static ByteBuffer transaction(String sql) {
-        byte[] text = sql.getBytes(StandardCharsets.US_ASCII);
+        String fixedPart = "\0".repeat(8) + (char) "users".length() + "\0".repeat(4);
+        byte[] text = (fixedPart + "users\0" + sql + "\0".repeat(4)).getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(2 * HEADER_BYTES + text.length)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(9, HEADER_BYTES)
