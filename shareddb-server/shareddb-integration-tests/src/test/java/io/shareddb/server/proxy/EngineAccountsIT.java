@@ -74,7 +74,7 @@ class EngineAccountsIT {
                 "GRANT SELECT, INSERT ON test.* TO alice@'%'",
                 "DELETE FROM test.t",
                 "INSERT INTO test.t (name) VALUES ('first')");
-        accounts = new EngineAccounts(user -> true, () -> Optional.of(engine.accountSource()), user -> List.of());
+        accounts = engine.newAccounts();
         ProxyConfig config = ProxyConfigs.withWaits(
                 ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.0/8")),
                 Duration.ofSeconds(2),
@@ -128,9 +128,13 @@ class EngineAccountsIT {
         EngineAccounts.Source current = engine.accountSource();
         EngineAccounts.Source lagging = new EngineAccounts.Source(
                 current.administration(), current.dialect(), current.host(), current.path(), Optional.of("SELECT -1"));
-        try (EngineAccounts stale = new EngineAccounts(user -> true, () -> Optional.of(lagging), user -> {
-            throw new IOException("no other node responds");
-        })) {
+        try (EngineAccounts stale = new EngineAccounts(
+                user -> true,
+                () -> Optional.of(lagging),
+                user -> {
+                    throw new IOException("no other node responds");
+                },
+                () -> 0)) {
             assertThat(stale.find("alice", InetAddress.getLoopbackAddress()))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
@@ -303,7 +307,7 @@ class EngineAccountsIT {
         try (Connection connection = engine.connectAsOperator()) {
             offered = EngineAccounts.read(connection, container, "alice");
         }
-        try (EngineAccounts witness = new EngineAccounts(user -> true, Optional::empty, user -> offered)) {
+        try (EngineAccounts witness = new EngineAccounts(user -> true, Optional::empty, user -> offered, () -> 0)) {
             var entry = witness.find("alice", InetAddress.getLoopbackAddress())
                     .toCompletableFuture()
                     .get();

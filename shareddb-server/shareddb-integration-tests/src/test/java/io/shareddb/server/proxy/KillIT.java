@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -65,7 +64,7 @@ class KillIT {
                 engine.isMariaDb()
                         ? "GRANT CONNECTION ADMIN ON *.* TO boss@'%'"
                         : "GRANT CONNECTION_ADMIN ON *.* TO boss@'%'");
-        accounts = new EngineAccounts(user -> true, () -> Optional.of(engine.accountSource()), user -> List.of());
+        accounts = engine.newAccounts();
         leader = startProxy();
         leader.cluster.becomeLeader(1);
         second = startProxy();

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 
 /** A {@link TestEngine} for proxy tests, which accepts writes without a Raft log and records them in its binlog. */
@@ -172,5 +173,12 @@ final class ProxyEngine implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+    }
+
+    /** Returns the engine's accounts. A test changes them without a history, so each lookup counts as a change. */
+    EngineAccounts newAccounts() {
+        AtomicLong changes = new AtomicLong();
+        return new EngineAccounts(
+                user -> true, () -> Optional.of(accountSource()), user -> List.of(), changes::incrementAndGet);
     }
 }

@@ -33,6 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -41,9 +42,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates clients against the accounts of the engine. Each login queries this node's engine, so changes to
- * accounts take effect immediately. If the engine does not respond or lacks the last account change, another node is
- * queried.
+ * Authenticates clients against the accounts of the engine. A login queries this node's engine, unless the
+ * {@link AccountCache} has its user name. If the engine does not respond or lacks the last account change, another
+ * node is queried.
  *
  * <p>The proxy verifies the password against the engine's stored hash. The engine enforces locks, expiry, limits and
  * privileges itself when the session's backend logs in with that account.
@@ -79,6 +80,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     private final Predicate<String> userFilter;
     private final Supplier<Optional<Source>> engine;
     private final RemoteLookup remoteLookup;
+    private final AccountCache cache;
 
     /**
      * Verified passwords, so that the next login needs neither the slow hash nor the password on the wire. The key
@@ -133,11 +135,17 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
      * Creates the account lookup for an engine.
      *
      * @param userFilter tests whether a user name may log in
-     * @param engine supplies this node's engine, or empty while it is not running; called for each login on a thread of
-     *     this object
+     * @param engine supplies this node's engine, or empty while it is not running; called for each login, and must not
+     *     block
      * @param remoteLookup the fallback for when this node's engine does not respond
+     * @param accountsSeq supplies the sequence number of the last account change
      */
-    public EngineAccounts(Predicate<String> userFilter, Supplier<Optional<Source>> engine, RemoteLookup remoteLookup) {
+    public EngineAccounts(
+            Predicate<String> userFilter,
+            Supplier<Optional<Source>> engine,
+            RemoteLookup remoteLookup,
+            LongSupplier accountsSeq) {
+        this.cache = new AccountCache(accountsSeq, System::nanoTime);
         this.userFilter = userFilter;
         this.engine = engine;
         this.remoteLookup = remoteLookup;
@@ -146,10 +154,11 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     /**
-     * Configures the engine to trust the client addresses that this proxy reports. Call this method after the engine
-     * may have been restarted or replaced.
+     * Forgets the cached accounts, and configures the engine to trust the client addresses that this proxy reports.
+     * Call this method after the engine may have been restarted or replaced.
      */
     public void engineChanged() {
+        cache.clear();
         try {
             executor.execute(() -> {
                 try {
@@ -176,7 +185,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         if (EngineAccess.isNodeUser(user) || !userFilter.test(user)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return lookUp(user).handle((found, failure) -> {
+        return cachedOrLookUp(user).handle((found, failure) -> {
             if (failure != null) {
                 log.warn("accounts cannot be read: {}", FailureText.of(failure));
                 throw new CompletionException(new SqlException(LOOKUP_UNAVAILABLE));
@@ -184,6 +193,14 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
             List<StoredAccount> stored = found.stream().map(StoredAccount::of).toList();
             return choose(stored, address).flatMap(account -> entry(account, user, address));
         });
+    }
+
+    private CompletableFuture<List<AccountReader.Account>> cachedOrLookUp(String user) {
+        // A node without a usable engine does not learn of changed accounts.
+        return cache.get(user)
+                .filter(accounts -> engine.get().isPresent())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> lookUp(user));
     }
 
     /**
@@ -333,10 +350,15 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     private List<AccountReader.Account> readLocally(String user) throws SQLException, IOException {
+        AccountCache.Version version = cache.version();
         Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
         try (Connection connection = source.administration().getConnection()) {
             trustProxy(connection, source);
-            return read(connection, source, user);
+            List<AccountReader.Account> accounts = read(connection, source, user);
+            if (source.await().isEmpty()) {
+                cache.put(user, accounts, version);
+            }
+            return accounts;
         }
     }
 

@@ -34,7 +34,8 @@ final class MySqlNodeProxy implements NodeProxy {
 
     MySqlNodeProxy(ProxyConfig config, LoginPolicy logins, ProxyHost host) {
         cluster = new HostedClusterAccess(host);
-        accounts = new EngineAccounts(logins.admitsUser(), cluster::accounts, user -> findOnPeers(host, user));
+        accounts = new EngineAccounts(
+                logins.admitsUser(), cluster::accounts, user -> findOnPeers(host, user), cluster::accountsSeq);
         host.onChange(role -> accounts.engineChanged());
         proxy = MySqlEndpoint.create(
                 config,

@@ -31,7 +31,8 @@ class EngineAccountsTest {
         return new EngineAccounts(
                 "root"::equals,
                 Optional::empty,
-                user -> List.of(new AccountReader.Account(user, "%", method, Bytes.utf8(hash), false)));
+                user -> List.of(new AccountReader.Account(user, "%", method, Bytes.utf8(hash), false)),
+                () -> 0);
     }
 
     private static <T> T await(CompletionStage<T> result) {
@@ -77,7 +78,8 @@ class EngineAccountsTest {
     @Tag(Tags.SLOW)
     void loginFailsWhileEveryLookupHangs() {
         CompletableFuture<List<AccountReader.Account>> answer = new CompletableFuture<>();
-        try (EngineAccounts accounts = new EngineAccounts(user -> true, Optional::empty, user -> answer.join())) {
+        try (EngineAccounts accounts =
+                new EngineAccounts(user -> true, Optional::empty, user -> answer.join(), () -> 0)) {
             assertThat(accounts.find("root", InetAddress.getLoopbackAddress()))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableOfType(ExecutionException.class)
