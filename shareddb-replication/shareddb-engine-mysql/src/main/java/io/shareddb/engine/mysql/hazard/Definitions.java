@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -53,6 +54,7 @@ final class Definitions implements AutoCloseable {
     private final Map<String, Set<Footprint>> bodies = new HashMap<>();
     private final Map<Name, Boolean> ambiguous = new HashMap<>();
     private final Map<Name, List<Column>> columns = new HashMap<>();
+    private final Set<String> objects = new HashSet<>();
     private final boolean mariaDb;
     private int names;
     private boolean complete = true;
@@ -76,6 +78,16 @@ final class Definitions implements AutoCloseable {
     /** Returns false if a lock has hidden a definition. */
     boolean isComplete() {
         return complete;
+    }
+
+    /** Returns the unqualified names of all objects that this instance has looked for or has found. */
+    Set<String> objects() {
+        Set<String> all = new HashSet<>(objects);
+        triggers.values().stream().flatMap(List::stream).forEach(trigger -> all.add(trigger.name()));
+        Stream.concat(keys.values().stream(), incomingKeys.values().stream())
+                .flatMap(List::stream)
+                .forEach(key -> all.addAll(List.of(key.table(), key.parentTable())));
+        return all;
     }
 
     private void detectLocks() {
@@ -189,6 +201,7 @@ final class Definitions implements AutoCloseable {
 
     private boolean mayExist(Name name) {
         checkLimits();
+        objects.add(name.name());
         return VALID_NAME.matcher(name.database()).matches()
                 && VALID_NAME.matcher(name.name()).matches();
     }

@@ -93,9 +93,13 @@ public final class HazardCheck {
      *
      * @param findings at most one hazard of each group
      * @param complete false if concurrent DDL has hidden a definition
+     * @param objects the unqualified names of the objects on which the result depends, including missing ones
      */
-    public record Result(List<Finding> findings, boolean complete) {
-        public static final Result SAFE = new Result(List.of(), true);
+    public record Result(List<Finding> findings, boolean complete, Set<String> objects) {
+        /** Returns whether the statements certainly have no hazard. */
+        public boolean isSafe() {
+            return complete && findings.isEmpty();
+        }
 
         /** Returns whether a session can be exempt from all findings. */
         public boolean maySucceed() {
@@ -130,7 +134,7 @@ public final class HazardCheck {
             List<Finding> findings = Stream.of(finding.or(() -> check.inStoredColumns(all)), check.inNewTables(all))
                     .flatMap(Optional::stream)
                     .toList();
-            return new Result(findings, definitions.isComplete());
+            return new Result(findings, definitions.isComplete(), definitions.objects());
         }
     }
 

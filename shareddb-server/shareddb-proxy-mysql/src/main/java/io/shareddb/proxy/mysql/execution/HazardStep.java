@@ -168,7 +168,7 @@ record HazardStep(Session session, HazardCache hazards, ClientCommand request, B
         if (result != null && !result.findings().isEmpty()) {
             return requireExemptions(result.findings().iterator(), statements);
         }
-        if (!Result.SAFE.equals(result) && session.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
+        if ((result == null || !result.isSafe()) && session.nanoTime() - startNanos < RETRY_PERIOD.toNanos()) {
             return StepResult.delayedRestart(RETRY_DELAY, session.channel().eventLoop())
                     .thenCompose(elapsed -> askEngine(statements, startNanos));
         }

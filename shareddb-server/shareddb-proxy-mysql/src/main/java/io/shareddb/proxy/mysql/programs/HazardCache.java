@@ -12,14 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
- * Remembers the statements without a hazard until the next schema change. Thread-safe and non-blocking. Checks run on
+ * Remembers the statements without a hazard until DDL names one of their objects. Thread-safe and non-blocking. Checks run on
  * dedicated threads, which terminate when idle.
  */
 public final class HazardCache {
@@ -28,10 +26,6 @@ public final class HazardCache {
 
     private static final int MAX_BYTES = 8 << 20;
     private static final int MAX_PARSED_BYTES = 2 << 20;
-    private static final Pattern CHANGES_DEFINITIONS = Pattern.compile("(?i)CREATE|ALTER|DROP|RENAME");
-
-    /** The log commits DDL before the engine does, so a result from this period is checked once more. */
-    private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
     private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -47,14 +41,16 @@ public final class HazardCache {
         }
     }
 
-    private record Entry(long version, Set<EngineBug> bugs, boolean provisional, Result result) {}
+    private record Entry(SchemaChanges.Reading reading, Set<EngineBug> bugs, Result result) {}
 
     private final BiFunction<Set<EngineBug>, Set<Footprint>, Result> check;
     private final Supplier<List<String>> engineVersions;
     private final Cache<Set<Footprint>, Entry> entries = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(MAX_BYTES / Footprint.BYTES_PER_NAME)
-            .weigher((Set<Footprint> statements, Entry entry) -> names(statements) + 2 * statements.size())
+            .weigher((Set<Footprint> statements, Entry entry) -> names(statements)
+                    + 2 * statements.size()
+                    + entry.result().objects().size())
             .build();
     private final Cache<Text, Set<Footprint>> parsed = Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -65,8 +61,7 @@ public final class HazardCache {
     // Each session queues at most one task, and cancels it when it closes.
     private final ThreadPoolExecutor ordinaryChecks;
     private final ThreadPoolExecutor largeChecks;
-    private final AtomicLong version = new AtomicLong();
-    private volatile long changedNanos = System.nanoTime();
+    private final SchemaChanges changes = new SchemaChanges(System::nanoTime);
     private volatile long polledNanos = System.nanoTime() - VERSION_POLL_INTERVAL.toNanos();
     private volatile Set<EngineBug> bugs = Set.of(EngineBug.values());
 
@@ -108,24 +103,22 @@ public final class HazardCache {
 
     /** Discards all results, because the engine's definitions may have changed. */
     public void invalidate() {
-        changedNanos = System.nanoTime();
-        version.incrementAndGet();
+        changes.onUnknownChange();
     }
 
+    /** Discards the results that the logged statement {@code sql}, with one character per byte, may affect. */
     public void onDdlCommitted(String sql) {
-        if (CHANGES_DEFINITIONS.matcher(sql).find()) {
-            invalidate();
-        }
+        changes.onStatement(sql);
     }
 
     /** Returns whether the statements are known to have no hazard. */
     public boolean isSafe(Set<Footprint> statements) {
-        return cached(statements).filter(Result.SAFE::equals).isPresent();
+        return cached(statements).filter(Result::isSafe).isPresent();
     }
 
     private Optional<Result> cached(Set<Footprint> statements) {
         return Optional.ofNullable(entries.getIfPresent(statements))
-                .filter(entry -> entry.version() == version.get() && (!entry.provisional() || isSettling()))
+                .filter(entry -> changes.isCurrent(entry.reading()))
                 .filter(entry -> entry.bugs().containsAll(currentBugs()))
                 .map(Entry::result);
     }
@@ -141,12 +134,13 @@ public final class HazardCache {
     }
 
     private Result load(Set<Footprint> statements) {
-        long checkedVersion = version.get();
-        boolean provisional = isSettling();
+        long startNanos = System.nanoTime();
         Set<EngineBug> checkedBugs = currentBugs();
         Result result = check.apply(checkedBugs, statements);
         if (result.complete() && result.maySucceed()) {
-            entries.put(statements, new Entry(checkedVersion, checkedBugs, provisional, result));
+            entries.put(
+                    statements,
+                    new Entry(new SchemaChanges.Reading(result.objects(), startNanos), checkedBugs, result));
         }
         return result;
     }
@@ -157,9 +151,5 @@ public final class HazardCache {
             polledNanos = System.nanoTime();
         }
         return bugs;
-    }
-
-    private boolean isSettling() {
-        return System.nanoTime() - changedNanos < SETTLING_TIME.toNanos();
     }
 }

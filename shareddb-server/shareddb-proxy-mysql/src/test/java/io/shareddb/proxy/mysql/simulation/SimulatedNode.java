@@ -54,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -84,7 +85,7 @@ final class SimulatedNode implements Topology, CommittedHistory, CommitGate, Clu
     private final List<Connection> peerConnections = new ArrayList<>();
     private RoleView role = new RoleView(NodeState.STARTING, "", 0, Optional.empty(), false, false, false);
     private Optional<NodeId> epochLeader = Optional.empty();
-    private HazardCheck.Result hazardResult = HazardCheck.Result.SAFE;
+    private HazardCheck.Result hazardResult = new HazardCheck.Result(List.of(), true, Set.of());
     private boolean isolated;
     private long throttleNanos;
 

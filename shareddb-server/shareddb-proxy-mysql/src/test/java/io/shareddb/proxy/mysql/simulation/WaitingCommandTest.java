@@ -11,6 +11,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,8 +132,8 @@ class WaitingCommandTest extends SessionFixture {
 
     @Test
     void writeWithAHazardIsRefused() {
-        leader.findHazards(
-                new HazardCheck.Result(List.of(new Finding(Hazard.ROW_CHANGED_TWICE, Optional.empty())), true));
+        leader.findHazards(new HazardCheck.Result(
+                List.of(new Finding(Hazard.ROW_CHANGED_TWICE, Optional.empty())), true, Set.of()));
 
         assertThat(run(connect(follower), INSERT)).isEqualTo(Answer.error(1235));
         assertThat(committed()).isEmpty();
