@@ -6,7 +6,7 @@ import java.util.List;
 public final class HintScanner {
     // Indexed by the first two characters of a word, 7 bits each.
     private final boolean[] prefixes = new boolean[1 << 14];
-    private final List<String> words;
+    private final String[][] wordsByFirstCharacter = new String[1 << 7][];
 
     /**
      * Creates a scanner.
@@ -14,9 +14,11 @@ public final class HintScanner {
      * @param words lower-case ASCII words of at least two characters
      */
     public HintScanner(List<String> words) {
-        this.words = List.copyOf(words);
         for (String word : words) {
             prefixes[word.charAt(0) << 7 | word.charAt(1)] = true;
+            wordsByFirstCharacter[word.charAt(0)] = words.stream()
+                    .filter(other -> other.charAt(0) == word.charAt(0))
+                    .toArray(String[]::new);
         }
     }
 
@@ -36,7 +38,7 @@ public final class HintScanner {
     }
 
     private boolean hasWordAt(CharSequence text, int start) {
-        for (String word : words) {
+        for (String word : wordsByFirstCharacter[lower(text.charAt(start))]) {
             if (start + word.length() <= text.length()) {
                 int i = 0;
                 while (i < word.length() && lower(text.charAt(start + i)) == word.charAt(i)) {

@@ -2,15 +2,17 @@ package io.shareddb.proxy.mysql.sql;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.shareddb.engine.mysql.sql.HintScanner;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Caches the classification of statements by their normalized SQL, which is the text without its numbers and
- * single-quoted strings. A lookup takes a fraction of the time of a classification. Thread-safe.
+ * Caches the classification of statements by their normalized SQL, which is the text without its numbers,
+ * single-quoted strings and plain comments. A lookup takes a fraction of the time of a classification. Thread-safe.
  *
- * <p>Only plain reads and DML without comments, variables, backslashes, double quotes and semicolons are normalized,
+ * <p>Only plain reads and DML without other comments, variables, backslashes, double quotes and semicolons are normalized,
  * because numbers and strings do not affect their classification. The plain statements that begin and end a transaction
  * are cached by their text. A long statement is normalized only if most of it consists of strings or
  * {@link LiteralRows}. Do not use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
@@ -22,6 +24,10 @@ public final class ClassificationCache {
     private static final String NUMBER = "0";
     private static final String STRING = "''";
     private static final String ROWS = " (...)";
+    /** The space excludes executable comments and the hints of optimizers. */
+    private static final String PLAIN_COMMENT = "/* ";
+
+    private static final HintScanner SPECIAL_IN_COMMENT = new HintScanner(List.of(ProxyStatement.PREFIX, "/*"));
 
     private final Cache<String, Statement> cache = Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -31,7 +37,7 @@ public final class ClassificationCache {
 
     /** Returns the normalized form of {@code sql}, or empty if the text must be classified individually. */
     public static Optional<String> normalize(String sql) {
-        // This loop runs for every query, so it avoids the work of the lexer by rejecting comments and escapes.
+        // This loop runs for every query, so it avoids the work of the lexer by rejecting escapes.
         int length = sql.length();
         if (!startsWithCacheableKeyword(sql)) {
             return isTransactionBoundary(sql) ? Optional.of(sql) : Optional.empty();
@@ -80,6 +86,13 @@ public final class ClassificationCache {
                     limit += position - start - STRING.length();
                     copied = position;
                 }
+            } else if (c == '/' && sql.startsWith(PLAIN_COMMENT, position)) {
+                position = endOfPlainComment(sql, position);
+                if (position < 0) {
+                    return Optional.empty();
+                }
+                normalizedSql.append(sql, copied, start).append(' ');
+                copied = position;
             } else if (preventsCaching(c, position + 1 < length ? sql.charAt(position + 1) : 0)) {
                 return Optional.empty();
             } else {
@@ -89,6 +102,12 @@ public final class ClassificationCache {
         return length > limit
                 ? Optional.empty()
                 : Optional.of(normalizedSql.append(sql, copied, length).toString());
+    }
+
+    /** Returns the offset after the comment, or -1 if it is unterminated, is nested or may address the proxy. */
+    private static int endOfPlainComment(String sql, int start) {
+        int end = sql.indexOf("*/", start + 2);
+        return end < 0 || SPECIAL_IN_COMMENT.occursIn(sql.substring(start + 2, end + 1)) ? -1 : end + 2;
     }
 
     private static boolean startsWithCacheableKeyword(String sql) {

@@ -87,6 +87,10 @@ class ClassificationCacheTest {
             "\"b\"",
             "#",
             "/*",
+            "/* note */",
+            "/* note */",
+            "/*! FOR UPDATE */",
+            "*/",
             "\\");
 
     /** A cache hit returns the classification of another statement, so it must not depend on strings or numbers. */
@@ -122,12 +126,14 @@ class ClassificationCacheTest {
         return text.toString();
     }
 
-    /** Returns the text with different numbers and strings. */
+    /** Returns the text with different numbers, strings and comments. */
     private static String withOtherLiterals(String text, Random random) {
         String number = String.valueOf(random.nextInt(100_000));
         String string =
                 List.of("'x'", "'DO SHUTDOWN'", "'ssl_cipher'", "'KILL'").get(random.nextInt(4));
-        return text.replaceAll("\\b\\d+\\b", number).replaceAll("'[^'`]*'", string);
+        return text.replaceAll("\\b\\d+\\b", number)
+                .replaceAll("'[^'`]*'", string)
+                .replace("/* note */", random.nextBoolean() ? " " : "/* '; INTO @a FOR UPDATE */");
     }
 
     private static Optional<Statement> cached(String normalizedSql, String text) {
@@ -153,6 +159,12 @@ class ClassificationCacheTest {
                 "SELECT @a",
                 "SELECT 1; SELECT 2",
                 "SELECT 1 /* shareddb: consistency=strong */",
+                "SELECT 1 /* SharedDB: consistency=strong */",
+                "SELECT 1 /*! FOR UPDATE */",
+                "SELECT 1 /*M! FOR UPDATE */",
+                "SELECT /*+ SET_VAR(sql_mode='') */ 1",
+                "SELECT 1 /* /*! FOR UPDATE */",
+                "SELECT 1 /* unterminated",
                 "SELECT 1 -- x",
                 "SELECT 'a\\'b'",
                 "SELECT \"a\"",
@@ -172,6 +184,12 @@ class ClassificationCacheTest {
         assertThat(ClassificationCache.normalize(text)).contains(text);
         assertThat(cached(text, text)).contains(StatementClassifier.classify(text));
         assertThat(ClassificationCache.normalize(text + "; DO 1")).isEmpty();
+    }
+
+    @Test
+    void plainCommentsAreRemoved() {
+        assertThat(ClassificationCache.normalize("SELECT/* User::load, it's 7 */a FROM t WHERE id = 7/* */"))
+                .contains("SELECT a FROM t WHERE id = 0 ");
     }
 
     @Test
