@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Restores the operator's account after a client has deleted its rows or replaced the grant tables, as loading a full
  * server dump does. The guard polls twice a second, unless the engine is idle, on a long-lived connection, because a
- * connection keeps its privileges after its account is gone. Thread-safe.
+ * connection keeps its privileges after its account is gone. Most polls check only one of the accounts. Thread-safe.
  */
 public final class OperatorAccountGuard implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OperatorAccountGuard.class);
@@ -29,6 +29,9 @@ public final class OperatorAccountGuard implements AutoCloseable {
 
     /** The account is lost through a transaction, so an idle engine needs only an occasional check. */
     private static final int IDLE_POLL_INTERVAL_MILLIS = 5_000;
+
+    /** A dump replaces all accounts at once, so the others need only an occasional check. */
+    private static final Duration FULL_CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
@@ -38,7 +41,10 @@ public final class OperatorAccountGuard implements AutoCloseable {
     private final Runnable onLockedOut;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile CountDownLatch active = new CountDownLatch(0); // Open unless the engine is idle.
-    private List<String> expectedState; // The account's intact state. Guard thread only.
+    // Guard thread only.
+    private List<String> expectedState = List.of(); // The intact state of all accounts.
+    private List<String> expectedSample = List.of(); // The intact state of the first account.
+    private long fullCheckNanos = System.nanoTime();
 
     /**
      * Connects, reads the intact account and starts the guard thread. The account is protected once this constructor
@@ -67,7 +73,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
         this.onLockedOut = onLockedOut;
         AdminSession first = connect();
         try {
-            this.expectedState = describe(first, accounts);
+            recordIntactState(first);
         } catch (EngineException e) {
             first.close();
             throw e;
@@ -92,7 +98,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
     private void watch(Supplier<AdminSession> connection) {
         try (AdminSession session = connection.get()) {
             while (!isClosed()) {
-                if (!describe(session, accounts).equals(expectedState)) {
+                if (!isIntact(session)) {
                     restore(session);
                 }
                 pause();
@@ -108,6 +114,19 @@ public final class OperatorAccountGuard implements AutoCloseable {
         }
     }
 
+    private void recordIntactState(AdminSession session) {
+        expectedState = describe(session, accounts);
+        expectedSample = describe(session, accounts.subList(0, 1));
+    }
+
+    private boolean isIntact(AdminSession session) {
+        if (System.nanoTime() - fullCheckNanos < FULL_CHECK_INTERVAL.toNanos()) {
+            return describe(session, accounts.subList(0, 1)).equals(expectedSample);
+        }
+        fullCheckNanos = System.nanoTime();
+        return describe(session, accounts).equals(expectedState);
+    }
+
     /**
      * Restores the account. A failure must not close the connection, because a new one cannot be opened without the
      * account.
@@ -115,7 +134,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
     private void restore(AdminSession session) {
         try {
             restore.accept(session);
-            expectedState = describe(session, accounts);
+            recordIntactState(session);
             log.info("the engine's accounts were replaced or deleted; restored the operator's account");
         } catch (EngineException e) {
             describe(session, accounts); // Throws if the connection is lost.
