@@ -7,6 +7,7 @@ and the packages that they need. The results are Markdown tables on standard out
 import argparse
 import collections
 import contextlib
+import functools
 import importlib
 import itertools
 import pathlib
@@ -18,13 +19,13 @@ import typing
 import disk
 import report
 import results
-from harness import Testbed, cpu_seconds, current_commit, pause_trees, rotated, say
+from harness import Testbed, cpu_seconds, current_commit, pause_trees, reach_steady_state, rotated, say
 
 FAMILIES = ("mysql", "postgresql", "mongodb")
 WRITERS = 4  # for each target, during a fault
 WRITE_INTERVAL_SECONDS = 0.02
 RETRY_SECONDS = 0.1
-WARM_UP_RUN_SECONDS = 3
+WARM_UP_RUN_SECONDS = 2
 FAULTS = (report.KILL, report.SILENT_LOSS)
 
 
@@ -33,13 +34,19 @@ class Outcome(typing.NamedTuple):
     errors: int  # of all clients together
 
 
-def warm_up(family, targets, cases, seconds):
-    """Runs each case on each target. A target on a JVM repeats them for `seconds`, so that its code is compiled."""
-    for target in targets:
-        runs = max(len(cases), seconds // WARM_UP_RUN_SECONDS if target.runs_on_jvm else 0)
-        for case in itertools.islice(itertools.cycle(cases), runs):
+def warm_up(family, targets, cases):
+    """Runs each case on each target. A cluster of Shared DB repeats them until its code is compiled."""
+    def load(group):
+        for target, case in itertools.product(group, cases):
             family.run(target.port(), *case, WARM_UP_RUN_SECONDS)
-        target.system.catch_up()
+
+    for system, group in itertools.groupby(targets, lambda target: target.system):
+        sharing = list(group)
+        if sharing[0].runs_on_jvm:
+            reach_steady_state(system, functools.partial(load, sharing))
+        else:
+            load(sharing)
+            system.catch_up()
 
 
 def load_data(family, targets):
@@ -63,7 +70,7 @@ def measure_throughput(family, storage, targets, cases, options):
     """Returns one sample for each round, by disk, case and target."""
     say("loading the data and warming up")
     load_data(family, targets)
-    warm_up(family, targets, cases, options.warm_up)
+    warm_up(family, targets, cases)
     load_data(family, targets)  # All systems start the rounds with the same data.
     samples = collections.defaultdict(list)
     for number, case, condition in itertools.product(range(options.rounds), cases, options.disks):
@@ -200,8 +207,7 @@ def compare(name, commit, options):
         workloads = report.shown_cases(name) if options.shown else options.workloads
         cases = [case for case in family.CASES if any(matches(case, w) for w in workloads or [case[0]])]
         if options.rounds:
-            run = results.Run(name, commit, family.version(),
-                              f"rounds={options.rounds} seconds={options.seconds} warm-up={options.warm_up}")
+            run = results.Run(name, commit, family.version(), f"rounds={options.rounds} seconds={options.seconds}")
             samples = measure_throughput(family, storage, targets, cases, options)
             report.deliver(results.THROUGHPUT, list(throughput_figures(run, targets, samples)), options.publish)
         if outcomes := measure_failover(testbed, family, storage, targets, options):
@@ -216,7 +222,6 @@ def parse_options():
         parser.add_argument(name, type=int, default=default, metavar="N", help=f"{text} (default: {default})")
 
     parser.add_argument("families", nargs="*", metavar="FAMILY", help=f"{', '.join(FAMILIES)} (default: all)")
-    number("--warm-up", 120, "the seconds of load on each target of Shared DB before the first round")
     number("--rounds", 5, "the runs for each target, case and disk; 0 omits the throughput")
     number("--seconds", 10, "the duration of one run")
     number("--faults", 3, "the faults of each kind for each system and disk; 0 omits the failovers")

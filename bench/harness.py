@@ -31,6 +31,8 @@ CHECKOUT = BENCH.parent
 HOST = "127.0.0.1"
 PASSWORD = "bench"
 CLIENT_TIMEOUT_SECONDS = 3  # for a login or a write during a fault
+MAX_WARM_UP_SECONDS = 1800
+STEADY_COMPILER_SHARE = 0.03  # of one core, for all operators together. README.md states the rule.
 TABLE_ROWS = 20_000
 USER = "root"
 AUTHORIZATION = {"Authorization": "Basic " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()}
@@ -438,6 +440,31 @@ def cpu_seconds(*pids):
         with contextlib.suppress(OSError):  # the process has just exited
             ticks += sum(map(int, _stat(pid)[11:15]))
     return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def _compiler_ticks(cluster):
+    """Returns the CPU time of each thread of the operators' JIT compilers."""
+    ticks = {}
+    for thread in (thread for pid in cluster.pids() for thread in pathlib.Path(f"/proc/{pid}/task").iterdir()):
+        with contextlib.suppress(OSError):  # the thread has just exited
+            if "CompilerThre" in (thread / "comm").read_text():
+                ticks[thread] = sum(map(int, _stat(f"{thread.parts[2]}/task/{thread.name}")[11:13]))
+    return ticks
+
+
+def reach_steady_state(cluster, load):
+    """Repeats `load` until the operators' JIT compilers are almost idle during it."""
+    began = time.monotonic()
+    while time.monotonic() - began < MAX_WARM_UP_SECONDS:
+        start, before = time.monotonic(), _compiler_ticks(cluster)
+        load()
+        ticks = sum(now - before.get(thread, 0) for thread, now in _compiler_ticks(cluster).items())
+        share = ticks / os.sysconf("SC_CLK_TCK") / (time.monotonic() - start)
+        say(f"warming up for {time.monotonic() - began:.0f} s: the compilers use {share:.1%} of a core")
+        if share < STEADY_COMPILER_SHARE:
+            cluster.catch_up()
+            return
+    raise RuntimeError(f"the compilers are still busy after {MAX_WARM_UP_SECONDS} s")
 
 
 def require_equal_settings(name, actual, expected):

@@ -202,14 +202,16 @@ def writer(port):
 
 
 class Family:
-    CASES = list(itertools.product(("insert", "tpcb-like"), (1, 16, 64)))
+    CASES = list(itertools.product(("insert", "tpcb-like"), (1, 16, 64))) + [("login", 1)]
     ERRORS = psycopg2.Error
 
     def __init__(self, testbed, binary):
         installed = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres"), default="postgres")
         self._testbed, self.programs = testbed, require_program(binary or installed).resolve().parent
-        self._insert = testbed.directory / "insert.sql"
-        self._insert.write_text(INSERT)
+        insert = testbed.directory / "insert.sql"
+        insert.write_text(INSERT)
+        self._scripts = {"insert": [f"--file={insert}"], "tpcb-like": ["--builtin=tpcb-like"],
+                         "login": ["--builtin=select-only", "--connect"]}
 
     def version(self):
         return "PostgreSQL " + run(self.programs / "postgres", "--version").split()[2]
@@ -235,7 +237,7 @@ class Family:
         directory, transactions = self._testbed.directory, 0
         for duration in itertools.count(seconds + connections // 32, 2):
             output = self._pgbench(
-                port, f"--file={self._insert}" if workload == "insert" else f"--builtin={workload}", "--no-vacuum",
+                port, *self._scripts[workload], "--no-vacuum",
                 f"--client={connections}", f"--time={duration}", "--log", f"--log-prefix={directory / 'latencies'}")
             [log] = directory.glob("latencies.*")
             latencies = [int(line.split()[2]) / 1000 for line in log.read_text().splitlines()]

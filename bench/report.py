@@ -24,8 +24,12 @@ TOLERANCE = 1 / 3  # A page shows a ratio only if every round is this close to t
 WRITES = {"mysql": [f"{name}:{count}" for name in ("insert", "write_only", "read_write") for count in (1, 16)],
           "postgresql": ["insert:1", "insert:16", "tpcb-like:1", "tpcb-like:16"],
           "mongodb": ["insert:1", "insert:16"]}
-READS = {"mysql": ["point_select:16"], "postgresql": [], "mongodb": ["read:16"]}
-OPERATIONS = ("Insert", "`BEGIN`, insert, `COMMIT`", "Query", "A read-only transaction with three queries")
+READS = {"mysql": ["point_select:16"], "postgresql": ["login:1"], "mongodb": ["read:16"]}
+OPERATIONS = ("Insert", "Login, `SET NAMES`, insert", "`BEGIN`, insert, `COMMIT`", "Query",
+              "A read-only transaction with three queries")
+SHORT_CONNECTIONS, QUIET_BLOG_VIEW = "Short connections per second", "WordPress at two views a second"
+BLOG_VIEW, WIKI_VIEW, WIKI_SAVE = "WordPress view", "MediaWiki view", "MediaWiki save"
+FIRST_MINUTES, STEADY_STATE = "first minutes", "steady state"
 REFERENCES = {"mysql": "Semi-sync", "postgresql": "Patroni", "mongodb": "Replica set"}
 SYSTEMS = {("mysql", "Semi-sync"): "Semi-synchronous MariaDB",
            ("mysql", ONE_SERVER): "One MariaDB server",
@@ -35,6 +39,8 @@ SYSTEMS = {("mysql", "Semi-sync"): "Semi-synchronous MariaDB",
            ("postgresql", LEADER): "**Shared DB, PostgreSQL**",
            ("mongodb", "Replica set"): "MongoDB replica set",
            ("mongodb", LEADER): "**Shared DB, MongoDB**"}
+SUMMARY_PEERS = {"mysql": ("Galera", "Galera"), "postgresql": ("Patroni", "Patroni"),
+                 "mongodb": ("Replica set", "A replica set")}
 WITHOUT_FAILOVER = ("Semi-sync", ONE_SERVER)
 OUTAGE_SECONDS = 60
 OUTAGE_SYSTEMS = {"MariaDB": "mysql", "MySQL": "mysql", "PostgreSQL": "postgresql", "MongoDB": "mongodb"}
@@ -126,16 +132,25 @@ class Cells:
         lasted = metric != "return_s" and figure.median >= OUTAGE_SECONDS - 1
         return "Until the repair" if lasted else _rounded(figure.median) + " s"
 
-    def writes(self, family, disk, target):
+    def _write_means(self, family, disk, target):
         """Summarizes each round by the geometric mean of the ratios of all write workloads, so that none is omitted."""
-        if target == REFERENCES[family]:
-            return "1"
         figures = [self._find(THROUGHPUT, family, disk, case, target, RATIO) for case in WRITES[family]]
         if not all(figures):
-            return NOT_MEASURED
+            return None
         means = [geometric_mean(map(float, ratios)) for ratios in zip(*(figure.values.split() for figure in figures))]
-        summary = figures[0]._replace(median=median(means), low=min(means), high=max(means))
+        return figures[0]._replace(median=median(means), low=min(means), high=max(means))
+
+    def writes(self, family, disk, target):
+        if target == REFERENCES[family]:
+            return "1"
+        if not (summary := self._write_means(family, disk, target)):
+            return NOT_MEASURED
         return _with_range(summary) if _is_steady(summary) else TOO_NOISY
+
+    def writes_beside(self, family, peer):
+        """Returns the write throughput of the leader on the local disk, as a ratio to any peer's."""
+        theirs = 1 if peer == REFERENCES[family] else self._write_means(family, LOCAL, peer).median
+        return f"{self._write_means(family, LOCAL, LEADER).median / theirs:.2f}"
 
     def caption(self):
         """Names the commits of the used figures, and their disks if those have different commits."""
@@ -158,6 +173,15 @@ def _systems(cells):
                            for (family, target), title in SYSTEMS.items()])
 
 
+def _summary(cells):
+    def pause(family, target):
+        return cells.median(FAILOVER, family, LOCAL, KILL, target, "pause_s", unit=" s")
+
+    return _table(["Engine", "Peer", "Pause after a crash", "The peer's pause", "Write throughput (peer = 1)"],
+                  [[ENGINES[family], title, pause(family, LEADER), pause(family, peer),
+                    cells.writes_beside(family, peer)] for family, (peer, title) in SUMMARY_PEERS.items()])
+
+
 def _outages(cells):
     systems = OUTAGE_SYSTEMS | OUTAGE_PEERS
     return _table(["Fault", *systems],
@@ -175,12 +199,14 @@ def _throughput(cells):
 
 
 def _page_time(cells):
-    columns = [(disk, request) for request in ("view", "save") for disk in DISKS]
-    rows = [[ONE_SERVER, *(cells.median(PAGE_TIME, "mysql", *column, ONE_SERVER, "time_ms", unit=" ms")
-                           for column in columns)]]
-    rows += [[role.capitalize(), *(cells.ratio(PAGE_TIME, "mysql", *column, target) for column in columns)]
-             for target, role in ROLES.items()]
-    return _table(["Database", *(f"{request.capitalize()}, {DISKS[disk]}" for disk, request in columns)], rows)
+    columns = [(phase, target) for phase in (FIRST_MINUTES, STEADY_STATE) for target in ROLES]
+    rows = []
+    for case in QUIET_BLOG_VIEW, BLOG_VIEW, WIKI_VIEW, WIKI_SAVE, SHORT_CONNECTIONS:
+        metric, unit = ("rate", "") if case == SHORT_CONNECTIONS else ("time_ms", " ms")
+        peer = cells.median(PAGE_TIME, "mysql", LOCAL, f"{case}:{FIRST_MINUTES}", REFERENCES["mysql"], metric, unit=unit)
+        rows.append([case, peer, *(cells.ratio(PAGE_TIME, "mysql", LOCAL, f"{case}:{phase}", target)
+                                   for phase, target in columns)])
+    return _table(["Case", "Semi-sync", *(f"{ROLES[target].capitalize()}, {phase}" for phase, target in columns)], rows)
 
 
 def _round_trips(cells):
@@ -191,21 +217,22 @@ def _round_trips(cells):
                    for operation in OPERATIONS])
 
 
-def _fill(page, tables):
+def _fill(page, tables, captions=True):
     """Writes each table between the comments <!-- NAME --> and <!-- end -->."""
     content = page.read_text()
     for name, generate in tables.items():
         marker, cells = f"<!-- {name} -->", Cells()
         start = content.index(marker) + len(marker)
         end = content.index("<!-- end -->", start)
-        content = f"{content[:start]}\n\n{generate(cells)}{cells.caption()}\n{content[end:]}"
+        table = generate(cells)
+        content = f"{content[:start]}\n\n{table}{cells.caption() if captions else ''}\n{content[end:]}"
     page.write_text(content)
 
 
 def write_pages():
     _fill(BENCH / "README.md", {"systems": _systems, "outages": _outages, "throughput": _throughput,
                                 "page time": _page_time, "round trips": _round_trips})
-    _fill(CHECKOUT / "README.md", {"benchmark": _systems})
+    _fill(CHECKOUT / "README.md", {"benchmark": _summary}, captions=False)
 
 
 def publish(name, figures):

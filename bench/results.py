@@ -47,6 +47,15 @@ class Run(typing.NamedTuple):
                       " ".join(map(str, values)), self.commit, self.engine, len(os.sched_getaffinity(0)),
                       self.parameters)
 
+    def comparison(self, disk, case, metric, values):
+        """Returns the figures for the rounds of each target, and their ratios to those of the first target."""
+        reference, *others = values
+        figures = [self.figure(disk, case, target.name, metric, rounds) for target, rounds in values.items()]
+        for target in others:
+            ratios = [ours / theirs for ours, theirs in zip(values[target], values[reference])]
+            figures.append(self.figure(disk, case, target.name, RATIO, ratios))
+        return figures
+
 
 def _significant(value):
     return float(f"{value:.4g}")
