@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.shareddb.api.peer.ClusterService.PasswordRequest;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -23,14 +24,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests common account administration on a cluster. Each test restores the root account if it changes that account. */
 // Exclusive, because root is dropped and recreated.
-@SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD, exclusive = true)
+@SharedDbTest(mode = NodeMode.PROCESS, settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD, exclusive = true)
 @Tag(Tags.CI)
 class ClusterAccountsIT {
     private static final Credentials ROOT = ProxyEngine.CLIENT;
@@ -156,26 +162,126 @@ class ClusterAccountsIT {
         return response.get();
     }
 
-    @Test
-    void revokedPrivilegesApplyToTheNextLogin() throws Exception {
-        execute(
-                cluster.leader().clientPort(),
-                ROOT,
-                "CREATE DATABASE IF NOT EXISTS shop",
-                "CREATE TABLE IF NOT EXISTS shop.t (id INT PRIMARY KEY)",
-                "CREATE USER clerk@'%' IDENTIFIED BY 'clerk'",
-                "GRANT SELECT ON *.* TO clerk@'%'",
-                "GRANT ALL ON test.* TO clerk@'%'");
-        Credentials clerk = new Credentials("clerk", "clerk");
-        awaitLogin(clerk, true);
-        for (int port : ports()) {
-            execute(port, clerk, "SELECT * FROM shop.t"); // Leaves a backend connection in the pool.
+    /** Returns the error of a session that reads a table for which only a global privilege exists, or 0. */
+    private static int errorOfRead(int port, Credentials account) {
+        try {
+            execute(port, account, "SELECT COUNT(*) FROM mysql.time_zone");
+            return 0;
+        } catch (SQLException e) {
+            return e.getErrorCode();
         }
-        execute(cluster.leader().clientPort(), ROOT, "REVOKE SELECT ON *.* FROM clerk@'%'");
-        SQLException refused = catchThrowableOfType(
-                SQLException.class, () -> execute(cluster.leader().clientPort(), clerk, "SELECT * FROM shop.t"));
-        assertThat(refused.getErrorCode()).isEqualTo(1142);
-        execute(cluster.leader().clientPort(), ROOT, "DROP USER clerk@'%'");
+    }
+
+    /** Creates an account, and leaves it in the cache and the pool of each node. */
+    private static Credentials createReader(String user) throws SQLException {
+        execute(
+                cluster.follower().clientPort(),
+                ROOT,
+                "CREATE USER " + user + " IDENTIFIED BY 'reader'",
+                "GRANT SELECT ON *.* TO " + user,
+                "GRANT SELECT ON test.* TO " + user);
+        Credentials account = new Credentials(user, "reader");
+        for (int port : ports()) {
+            assertThat(errorOfRead(port, account)).as("a new account").isZero();
+        }
+        cluster.awaitApplied();
+        for (int port : ports()) {
+            assertThat(errorOfRead(port, account)).isZero();
+        }
+        return account;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            renewed | 1045 | 1045 | ALTER USER renewed IDENTIFIED BY 'other'
+            dropped | 1045 | 1045 | DROP USER dropped
+            locked  | 4151 | 3118 | ALTER USER locked ACCOUNT LOCK
+            expired | 1820 | 1862 | ALTER USER expired PASSWORD EXPIRE
+            revoked | 1142 | 1142 | REVOKE SELECT ON *.* FROM revoked
+            deleted | 1045 | 1045 | DELETE FROM mysql.user WHERE User = 'deleted'; FLUSH PRIVILEGES
+            """)
+    void changeAppliesToTheNextLoginOnEveryNodeDuringAFlood(
+            String user, int mariaDbError, int mySqlError, String change) throws Exception {
+        Credentials account = createReader(user);
+        ExecutorService flood = Executors.newCachedThreadPool();
+        CountDownLatch running = new CountDownLatch(ports().size());
+        try {
+            for (int port : ports()) {
+                flood.execute(() -> {
+                    running.countDown();
+                    while (!flood.isShutdown() && errorOfRead(port, account) == 0) {
+                        Thread.onSpinWait();
+                    }
+                });
+            }
+            running.await();
+
+            execute(cluster.follower().clientPort(), ROOT, change.split("; ", -1));
+
+            for (int port : ports()) {
+                assertThat(errorOfRead(port, account)).isEqualTo(mySql ? mySqlError : mariaDbError);
+            }
+        } finally {
+            flood.shutdown();
+            assertThat(flood.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
+            execute(cluster.leader().clientPort(), ROOT, "DROP USER IF EXISTS " + user);
+        }
+    }
+
+    @Test
+    void changesBeforeAndAfterAFailoverApplyToEveryNode() throws Exception {
+        Credentials early = createReader("early");
+        Credentials late = createReader("late");
+        TestNode former = cluster.leader();
+        execute(former.clientPort(), ROOT, "ALTER USER early IDENTIFIED BY 'other'");
+
+        former.kill();
+        execute(cluster.leader().clientPort(), ROOT, "REVOKE SELECT ON *.* FROM late");
+        former.start();
+        cluster.awaitHealthy();
+
+        for (int port : ports()) {
+            assertThat(errorOfRead(port, early)).isEqualTo(1045);
+            assertThat(errorOfRead(port, late)).isEqualTo(1142);
+        }
+        execute(cluster.leader().clientPort(), ROOT, "DROP USER early, late");
+    }
+
+    @Test
+    void loginFailsOnceItsDatabaseIsDropped() throws Exception {
+        execute(cluster.leader().clientPort(), ROOT, "CREATE DATABASE brief");
+        cluster.awaitApplied();
+        for (int port : ports()) {
+            TestProxy.connectTo(port, "brief", ADMIN, "").close();
+        }
+
+        execute(cluster.leader().clientPort(), ROOT, "DROP DATABASE brief");
+        cluster.awaitApplied();
+
+        for (int port : ports()) {
+            SQLException refused =
+                    catchThrowableOfType(SQLException.class, () -> TestProxy.connectTo(port, "brief", ADMIN, ""));
+            assertThat(refused.getErrorCode()).isEqualTo(1049);
+        }
+    }
+
+    @Test
+    void sessionLeavesNeitherItsDatabaseNorItsLocksToTheNextOne() throws Exception {
+        for (int port : ports()) {
+            for (int login = 0; login < 4; login++) {
+                try (Connection connection = TestProxy.connectTo(port, "", ADMIN, "");
+                        Statement statement = connection.createStatement()) {
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT IFNULL(DATABASE(), 'none')"))
+                            .isEqualTo("none");
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT RELEASE_ALL_LOCKS()"))
+                            .isEqualTo("0");
+                    statement.execute(login < 2 ? "USE test" : "DO 0");
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT GET_LOCK('kept', 20)"))
+                            .isEqualTo("1");
+                }
+            }
+        }
     }
 
     @Test

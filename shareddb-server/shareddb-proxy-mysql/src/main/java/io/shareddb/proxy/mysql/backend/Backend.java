@@ -71,9 +71,10 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      * The parameters with which a backend was opened.
      *
      * @param address the server's address
+     * @param database the default database at the login; empty for none
      * @param seq the sequence number that the engine was known to have applied at login
      */
-    public record Origin(SocketAddress address, SessionLogin login, long seq) {}
+    public record Origin(SocketAddress address, SessionLogin login, String database, long seq) {}
 
     /**
      * A prepared statement on the server.
@@ -104,6 +105,8 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     private @Nullable ResponseStream response;
     private @Nullable Preamble preamble;
     private @Nullable String lastDefaults;
+    private @Nullable SetupScript setupScript;
+    private @Nullable String unchangedDefaults;
     private Setup setup = Setup.DONE;
     private long variablesVersion;
     private String database = "";
@@ -206,6 +209,27 @@ public final class Backend extends ChannelInboundHandlerAdapter {
 
     public void lastDefaults(@Nullable String answer) {
         lastDefaults = answer;
+    }
+
+    /** Returns the commands that prepare this backend for another session, or null if the pool must not run any. */
+    public @Nullable SetupScript setupScript() {
+        return setupScript;
+    }
+
+    public void setupScript(SetupScript script) {
+        setupScript = script;
+    }
+
+    /** Records the answer that the query of the {@link SetupScript} would get before any other command. */
+    public void unchangedDefaults(String answer) {
+        unchangedDefaults = answer;
+    }
+
+    /** Returns the answer to {@code sql}, if it is known without a round trip. */
+    public Optional<String> knownAnswer(String sql) {
+        return Optional.ofNullable(unchangedDefaults)
+                .filter(answer ->
+                        setupScript != null && setupScript.defaultsQuery().equals(sql));
     }
 
     /** Returns whether the backend is open and writable and has no command in progress. */
@@ -338,6 +362,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     /** Sends a command or its first part, and feeds the response to {@code stream}. This method owns {@code packet}. */
     public void send(@Nullable ByteBuf packet, ResponseStream stream) {
         response = stream;
+        unchangedDefaults = null;
         if (preamble != null) {
             ByteBuf packets = preamble.packets();
             preamble = null;

@@ -2,9 +2,10 @@ package io.shareddb.proxy.mysql.backend;
 
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.capability.Capabilities;
-import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,13 +26,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pools released backends for later sessions with the same login, so that short-lived client connections do not each
- * require an engine login. A backend is reset when it is acquired, not when it is released, so that it picks up the
- * current global variables. A backend never changes its event loop.
+ * require an engine login. A backend never changes its event loop.
+ *
+ * <p>The pool prepares a backend when it is released, so that the next login does not wait for the engine. That work is
+ * repeated if DDL or a change of the global variables has followed it, or if it is older than five seconds.
  *
  * <p>A backend has the privileges from the time of its login. The pool therefore keeps none that is older than a minute
  * or that predates an account change in the transaction history.
@@ -38,15 +40,19 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. {@link #acquire} and {@link #release} must be called on the backend's event loop.
  */
 public final class BackendPool implements Backend.Owner {
-    private static final Logger log = LoggerFactory.getLogger(BackendPool.class);
     private static final int MAX_IDLE = 64;
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
+    /** Limits the time for which new sessions miss a change that bypasses the proxies and the history. */
+    private static final Duration MAX_PREPARATION_AGE = Duration.ofSeconds(5);
 
     private final Duration idleTimeout;
     private final ProxyMetrics metrics;
-    private final LongSupplier accountsSeq;
+    private final ClusterAccess cluster;
+    private final EngineCache engine;
+    private final EngineConnector connector;
+    private final LongSupplier nanoTime;
+    private final BackendReset reset;
     private final Map<EventLoop, Map<Key, Deque<IdleBackend>>> idleByLoop = new ConcurrentHashMap<>();
-    private final Map<Integer, String> setNamesByCollation = new ConcurrentHashMap<>();
     private final AtomicInteger idleCount = new AtomicInteger();
 
     /**
@@ -69,18 +75,52 @@ public final class BackendPool implements Backend.Owner {
             @Nullable InetAddress client,
             String database) {}
 
-    private record IdleBackend(Backend backend, long sinceNanos) {}
+    /**
+     * A backend that has left the pool.
+     *
+     * @param defaults completes when the backend is idle. If it has run its {@link SetupScript}, the value is the
+     *     answer to that script's query. Otherwise the value is empty, and the backend needs a {@link BackendReset}
+     */
+    public record Pooled(Backend backend, CompletionStage<Optional<InternalQuery.Result>> defaults) {}
+
+    /**
+     * A backend in the pool, and the state of the engine at its release.
+     *
+     * @param seq the last transaction that the engine was known to have applied
+     * @param globalsVersion the {@link EngineCache#globalsVersion}
+     */
+    private record IdleBackend(
+            Backend backend,
+            CompletionStage<Optional<InternalQuery.Result>> defaults,
+            long sinceNanos,
+            long seq,
+            long globalsVersion) {}
 
     /**
      * Creates an empty pool.
      *
      * @param idleTimeout how long an idle backend is kept
-     * @param accountsSeq supplies the sequence number of the last account change
+     * @param nanoTime a monotonic clock
      */
-    public BackendPool(Duration idleTimeout, ProxyMetrics metrics, LongSupplier accountsSeq) {
+    public BackendPool(
+            Duration idleTimeout,
+            ProxyMetrics metrics,
+            ClusterAccess cluster,
+            EngineCache engine,
+            EngineConnector connector,
+            LongSupplier nanoTime) {
         this.idleTimeout = idleTimeout;
-        this.accountsSeq = accountsSeq;
         this.metrics = metrics;
+        this.cluster = cluster;
+        this.engine = engine;
+        this.connector = connector;
+        this.nanoTime = nanoTime;
+        this.reset = new BackendReset(engine);
+    }
+
+    /** Returns the reset for a backend that has left the pool unprepared. */
+    public BackendReset reset() {
+        return reset;
     }
 
     private static Key key(SocketAddress address, Backend.Route route, SessionLogin login, String database) {
@@ -100,8 +140,8 @@ public final class BackendPool implements Backend.Owner {
                 database);
     }
 
-    /** Removes and returns a matching backend, if there is one. The caller owns it and must {@link #reset reset} it. */
-    public Optional<Backend> acquire(
+    /** Removes and returns a matching backend, if there is one. The caller owns it. */
+    public Optional<Pooled> acquire(
             EventLoop loop, SocketAddress address, Backend.Route route, SessionLogin login, String database) {
         Map<Key, Deque<IdleBackend>> idleByKey = idleByLoop.getOrDefault(loop, Map.of());
         Key key = key(address, route, login, database);
@@ -109,21 +149,34 @@ public final class BackendPool implements Backend.Owner {
         if (candidates == null) {
             return Optional.empty();
         }
-        Backend found = candidates.removeLast().backend();
+        IdleBackend found = candidates.removeLast();
         idleCount.decrementAndGet();
         if (candidates.isEmpty()) {
             idleByKey.remove(key);
         }
-        if (!hasCurrentPrivileges(found)) {
-            found.close();
+        if (!hasCurrentPrivileges(found.backend())) {
+            found.backend().close();
             return Optional.empty();
         }
         metrics.increment(ProxyCounter.ENGINE_CONNECTIONS_REUSED);
-        return Optional.of(found);
+        return Optional.of(new Pooled(
+                found.backend(),
+                isCurrent(found) ? found.defaults() : found.defaults().thenApply(outdated -> Optional.empty())));
     }
 
-    /** Adds {@code backend} to the pool if another session can reuse it, and otherwise closes it. */
-    public void release(Backend backend) {
+    /** Returns whether a login would still find the state that the backend found at its release. */
+    private boolean isCurrent(IdleBackend idle) {
+        return idle.globalsVersion() == engine.globalsVersion()
+                && !cluster.mayHaveDdlAfter(idle.seq())
+                && nanoTime.getAsLong() - idle.sinceNanos() < MAX_PREPARATION_AGE.toNanos();
+    }
+
+    /**
+     * Adds {@code backend} to the pool if another session can reuse it, and otherwise closes it.
+     *
+     * @param mayHoldLocks whether the reset must not wait for the next session
+     */
+    public void release(Backend backend, boolean mayHoldLocks) {
         Backend.Origin origin = backend.origin();
         boolean withinMaxAge = System.nanoTime() - backend.openedNanos() < MAX_AGE.toNanos();
         if (origin == null
@@ -134,96 +187,67 @@ public final class BackendPool implements Backend.Owner {
             backend.close();
             return;
         }
+        long seq = cluster.engineSeq();
+        // A preparation is in vain if no history can show that it is still current.
+        boolean prepares = backend.setupScript() != null && !cluster.mayHaveDdlAfter(seq);
+        if (backend.route().local() && mayHoldLocks && !prepares) {
+            backend.close();
+        } else if (prepares
+                && origin.database().isEmpty()
+                && !backend.database().isEmpty()) {
+            replace(backend, origin, seq);
+        } else {
+            add(backend, origin, seq, prepares);
+        }
+    }
+
+    /**
+     * Opens a connection for the next login without a database, because no statement can deselect one. WordPress, for
+     * example, selects its database after the login.
+     */
+    private void replace(Backend used, Backend.Origin origin, long seq) {
+        used.close();
+        SetupScript script = Objects.requireNonNull(used.setupScript());
+        EventLoop loop = used.channel().eventLoop();
+        engine.current().ifPresent(current -> {
+            var unused = connector
+                    .connect(loop, current, origin.login(), "", used.route(), Backend.Owner.NONE)
+                    .thenAccept(fresh -> {
+                        fresh.markReusable(new Backend.Origin(origin.address(), origin.login(), "", seq));
+                        fresh.setupScript(script);
+                        release(fresh, /* mayHoldLocks= */ false);
+                    });
+        });
+    }
+
+    private void add(Backend backend, Backend.Origin origin, long seq, boolean prepares) {
         idleCount.incrementAndGet();
         backend.transferTo(this);
         Key key = key(origin.address(), backend.route(), origin.login(), backend.database());
+        long globalsVersion = engine.globalsVersion();
+        CompletionStage<Optional<InternalQuery.Result>> defaults = CompletableFuture.completedFuture(Optional.empty());
+        if (prepares) {
+            defaults = reset.prepare(backend, origin.login(), Objects.requireNonNull(backend.setupScript()));
+        } else if (!backend.route().local()) {
+            BackendReset.sendToLeader(backend);
+        }
+        IdleBackend idle = new IdleBackend(backend, defaults, nanoTime.getAsLong(), seq, globalsVersion);
         idleByLoop
                 .computeIfAbsent(backend.channel().eventLoop(), loop -> new HashMap<>())
                 .computeIfAbsent(key, unusedKey -> new ArrayDeque<>())
-                .addLast(new IdleBackend(backend, System.nanoTime()));
+                .addLast(idle);
     }
 
     /** Returns whether no account has changed since {@code backend} logged in. */
     private boolean hasCurrentPrivileges(Backend backend) {
         Backend.Origin origin = backend.origin();
-        return origin != null && origin.seq() >= accountsSeq.getAsLong();
-    }
-
-    /**
-     * Resets an acquired backend to the state that it would have right after {@code login}.
-     *
-     * @param resetRestoresDefaultCharset whether a reset selects the engine's default character set instead of the
-     *     login's
-     * @return whether the backend is usable; if not, it has been closed
-     */
-    public CompletionStage<Boolean> reset(Backend backend, SessionLogin login, boolean resetRestoresDefaultCharset) {
-        String database = backend.database();
-        return closeOnError(backend, InternalQuery.reset(backend))
-                .thenCompose(succeeded -> !succeeded || !resetRestoresDefaultCharset || login.collation() == 0
-                        ? CompletableFuture.completedFuture(succeeded)
-                        : setCharset(backend, login.collation()))
-                .thenCompose(succeeded -> !succeeded || database.isEmpty()
-                        ? CompletableFuture.completedFuture(succeeded)
-                        : closeOnError(backend, checkDatabase(backend, database)));
-    }
-
-    /** Gives {@code owner} a remote backend whose preamble resets it. Returns false if {@link #reset} must run. */
-    public boolean resetLater(Backend backend, SessionLogin login, boolean resetsCharset, Backend.Owner owner) {
-        String setNames = resetsCharset && login.collation() != 0 ? setNamesByCollation.get(login.collation()) : "";
-        if (setNames == null) {
-            return false;
-        }
-        backend.transferTo(owner);
-        backend.preamble().addReset();
-        if (!setNames.isEmpty()) {
-            backend.preamble().addStatement(setNames);
-        }
-        return true;
-    }
-
-    /**
-     * Checks that the default database still exists. A remote proxy defers {@code USE} until the next
-     * statement, so a remote backend is checked with a no-op statement.
-     */
-    private static CompletionStage<InternalQuery.Result> checkDatabase(Backend backend, String database) {
-        return backend.route().local() ? InternalQuery.use(backend, database) : InternalQuery.run(backend, "DO 0");
-    }
-
-    private static CompletionStage<Boolean> closeOnError(
-            Backend backend, CompletionStage<InternalQuery.Result> response) {
-        return response.thenApply(result -> {
-            Optional<ErrPacket> error = result.error();
-            if (error.isPresent()) {
-                log.debug("cannot reuse a pooled connection: {}", error.get().message());
-                backend.close();
-            }
-            return error.isEmpty();
-        });
-    }
-
-    private CompletionStage<Boolean> setCharset(Backend backend, int collation) {
-        String cachedSql = setNamesByCollation.get(collation);
-        if (cachedSql != null) {
-            return closeOnError(backend, InternalQuery.run(backend, cachedSql));
-        }
-        String sql = "SELECT CONCAT('SET NAMES ', CHARACTER_SET_NAME, ' COLLATE ', COLLATION_NAME)"
-                + " FROM information_schema.COLLATIONS WHERE ID = " + collation;
-        return InternalQuery.run(backend, sql).thenCompose(response -> {
-            Optional<String> statement = response.value();
-            if (statement.isEmpty()) {
-                backend.close();
-                return CompletableFuture.completedFuture(false);
-            }
-            setNamesByCollation.put(collation, statement.get());
-            return closeOnError(backend, InternalQuery.run(backend, statement.get()));
-        });
+        return origin != null && origin.seq() >= cluster.accountsSeq();
     }
 
     /** Closes the backends that have been idle too long or are too old. May be called from any thread. */
     public void evictExpired() {
-        long now = System.nanoTime();
-        closeIf(pooled -> now - pooled.sinceNanos() > idleTimeout.toNanos()
-                || now - pooled.backend().openedNanos() > MAX_AGE.toNanos());
+        closeIf(pooled -> nanoTime.getAsLong() - pooled.sinceNanos() > idleTimeout.toNanos()
+                || System.nanoTime() - pooled.backend().openedNanos() > MAX_AGE.toNanos());
     }
 
     /**

@@ -78,6 +78,10 @@ public final class InternalQuery implements ResponseStream.Listener {
             return new Result(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
         }
 
+        public static Result of(String text, ServerStatus status) {
+            return new Result(Optional.empty(), Optional.of(text), false, 0, status);
+        }
+
         /** Returns whether a {@code KILL QUERY} has ended the query. */
         public boolean isInterrupted() {
             return error.filter(packet ->

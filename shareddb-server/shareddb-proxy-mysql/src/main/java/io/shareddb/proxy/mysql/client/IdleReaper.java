@@ -5,8 +5,9 @@ import io.netty.channel.EventLoopGroup;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -24,7 +25,7 @@ public final class IdleReaper {
     private final BackendPool pool;
     private final AtomicLong lastEvictionNanos = new AtomicLong(System.nanoTime() - MIN_PERIOD.toNanos());
 
-    private final AtomicInteger connections = new AtomicInteger();
+    private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
     private volatile int maxConnections;
 
     public IdleReaper(ProxyConfig config, SessionRegistry sessions, BackendPool pool) {
@@ -56,16 +57,17 @@ public final class IdleReaper {
         }
     }
 
-    /** Counts a new connection to this node's engine, whose {@code max_connections} is {@code limit}. */
+    /** Counts a connection to this node's engine, whose {@code max_connections} is {@code limit}. Idempotent. */
     public void count(Channel connection, int limit) {
         maxConnections = limit;
-        connections.incrementAndGet();
-        var unused = connection.closeFuture().addListener(closed -> connections.decrementAndGet());
+        if (connections.add(connection)) {
+            var unused = connection.closeFuture().addListener(closed -> connections.remove(connection));
+        }
     }
 
     /** Returns whether sessions hold more than half of the engine's connections. The operator needs some too. */
     public boolean isShort() {
-        return connections.get() > maxConnections / 2;
+        return connections.size() > maxConnections / 2;
     }
 
     private void tick(boolean underPressure) {

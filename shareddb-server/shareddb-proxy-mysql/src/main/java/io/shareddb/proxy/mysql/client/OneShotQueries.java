@@ -62,9 +62,14 @@ public final class OneShotQueries {
      * @return a stage that never fails and completes on the session's event loop
      */
     public CompletionStage<List<TextRow>> broadcast(Session session, String sql, Duration timeout) {
+        return broadcast(session, session.cluster().otherAddresses(), sql, timeout);
+    }
+
+    /** Like {@link #broadcast(Session, String, Duration)}, but asks only the nodes at {@code addresses}. */
+    public CompletionStage<List<TextRow>> broadcast(
+            Session session, List<MemberAddress> addresses, String sql, Duration timeout) {
         List<CompletableFuture<List<TextRow>>> responses = session.login().stream()
-                .flatMap(login -> session.cluster().otherAddresses().stream()
-                        .map(address -> broadcast(session, login, address, sql)))
+                .flatMap(login -> addresses.stream().map(address -> broadcast(session, login, address, sql)))
                 .map(response -> response.completeOnTimeout(List.of(), timeout.toMillis(), TimeUnit.MILLISECONDS))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.cluster;
 
+import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.mysql.listener.StatementListener;
 import io.shareddb.proxy.mysql.programs.HazardCache;
@@ -19,6 +20,17 @@ public interface ClusterAccess {
     default boolean hasCurrentAccounts() {
         return topology().role().writable()
                 || accountsSeq() <= topology().history().appliedSeq();
+    }
+
+    /** Returns the last transaction that this node's engine is known to have applied. */
+    default long engineSeq() {
+        CommittedHistory history = topology().history();
+        return topology().role().writable() ? history.committedSeq() : history.appliedSeq();
+    }
+
+    /** Returns false only if the history shows that no DDL after {@code seq} has changed an existing object. */
+    default boolean mayHaveDdlAfter(long seq) {
+        return programs().map(programs -> programs.hasDdlAfter(seq)).orElse(true);
     }
 
     /** Returns {@code VERSION()} of an engine of the oldest series in the cluster; empty if it is unknown. */

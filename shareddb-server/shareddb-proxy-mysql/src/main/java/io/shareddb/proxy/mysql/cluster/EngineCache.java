@@ -2,11 +2,13 @@ package io.shareddb.proxy.mysql.cluster;
 
 import io.shareddb.log.position.TransactionId;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Caches the description of the local engine, so that statements need not request it from the node. Thread-safe. */
 public final class EngineCache {
     private final ClusterAccess cluster;
+    private final AtomicLong globalsVersion = new AtomicLong();
     private volatile @Nullable LocalEngine cached;
 
     public EngineCache(ClusterAccess cluster) {
@@ -45,6 +47,16 @@ public final class EngineCache {
         return lastKnown().map(engine -> cluster.oldestVersion()
                 .map(engine.flavor().sessions()::greetingVersion)
                 .orElse(engine.version()));
+    }
+
+    /** Returns a number that grows with each call of {@link #onGlobalsChanged}. */
+    public long globalsVersion() {
+        return globalsVersion.get();
+    }
+
+    /** Records that the engine's global variables may have changed. Must precede the answer to the client. */
+    public void onGlobalsChanged() {
+        globalsVersion.incrementAndGet();
     }
 
     /** Parses a GTID that the engine has just reported. */

@@ -17,6 +17,7 @@ import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.backend.SetupScript;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
@@ -60,6 +61,14 @@ final class BackendFactory {
 
     /** The attempt was cancelled, or its connection was lost before it was ready. */
     record Aborted() implements Result {}
+
+    /** The work that has preceded the setup of a backend. */
+    private enum History {
+        NEW,
+        RESET,
+        /** The pool has reset the backend, and has run its {@link SetupScript}. */
+        PREPARED
+    }
 
     private final Session session;
     private final BackendPool pool;
@@ -160,9 +169,11 @@ final class BackendFactory {
                 || expected == null
                 || !wanted.autocommit()
                 || !wanted.matches(LoginDefaults.parse(versionOf(pooled), expected))
-                || !pool.resetLater(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset(), owner)) {
+                || !pool.reset().fitsPreamble(attempt.login())) {
             return false;
         }
+        pooled.transferTo(owner);
+        pool.reset().restoreCharsetInPreamble(pooled, attempt.login());
         pooled.preamble().addCheck(LoginDefaults.query(versionOf(pooled)), expected);
         pooled.assumeSetup();
         pooled.charset(Collation.charset(attempt.login().collation()));
@@ -180,7 +191,9 @@ final class BackendFactory {
                 && settings.retainedBytes() <= MAX_PREAMBLE_SETTINGS_BYTES
                 && !session.state().isPinned()) {
             settings.entriesAfter(0, true).forEach(entry -> backend.preamble().addStatement(entry.sql()));
-            backend.preamble().addStatement("SELECT 1 FROM (SELECT 1) t"); // Clears the warnings of the settings.
+            if (settings.mayWarn()) {
+                backend.preamble().addStatement("SELECT 1 FROM (SELECT 1) t"); // Clears the warnings of the settings.
+            }
             backend.assumeSetup();
             backend.mayListWarnings(false);
             backend.variablesVersion(settings.version());
@@ -188,22 +201,28 @@ final class BackendFactory {
         }
     }
 
-    private CompletionStage<Result> reusePooled(Backend pooled, Attempt attempt) {
-        if (attempt.usesPreamble() && attempt.initialSql().isEmpty() && reuseWithPreamble(pooled, attempt)) {
+    private CompletionStage<Result> reusePooled(BackendPool.Pooled pooled, Attempt attempt) {
+        Backend backend = pooled.backend();
+        if (attempt.usesPreamble() && attempt.initialSql().isEmpty() && reuseWithPreamble(backend, attempt)) {
             return completedFuture(OPENED);
         }
-        return pool.reset(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset())
-                .thenCompose(usable -> {
-                    if (isCancelled(attempt)) {
-                        pooled.close();
-                        return completedFuture(ABORTED);
-                    }
-                    if (!usable) {
-                        return connect(attempt);
-                    }
-                    pooled.transferTo(owner);
-                    return onLoggedIn(pooled, attempt, true);
-                });
+        return pooled.defaults().thenCompose(defaults -> {
+            if (defaults.isEmpty() || isCancelled(attempt)) {
+                return resetAndReuse(backend, attempt);
+            }
+            adopt(backend, attempt);
+            return onDefaultsRead(backend, attempt, defaults.get(), History.PREPARED);
+        });
+    }
+
+    private CompletionStage<Result> resetAndReuse(Backend pooled, Attempt attempt) {
+        return pool.reset().run(pooled, attempt.login()).thenCompose(usable -> {
+            if (isCancelled(attempt)) {
+                pooled.close();
+                return completedFuture(ABORTED);
+            }
+            return usable ? readDefaults(pooled, attempt, History.RESET) : connect(attempt);
+        });
     }
 
     private CompletionStage<Result> connect(Attempt attempt) {
@@ -218,8 +237,8 @@ final class BackendFactory {
             backend.close();
             return completedFuture(ABORTED);
         }
-        backend.markReusable(new Backend.Origin(attempt.address(), attempt.login(), attempt.seq()));
-        return onLoggedIn(backend, attempt, false);
+        backend.markReusable(new Backend.Origin(attempt.address(), attempt.login(), attempt.database(), attempt.seq()));
+        return readDefaults(backend, attempt, History.NEW);
     }
 
     private CompletionStage<Result> onConnectFailed(Attempt attempt, Throwable failure) {
@@ -254,34 +273,44 @@ final class BackendFactory {
         return attempt.cancellation().isDone() || !client.isActive();
     }
 
-    /** Reads the defaults of a new backend. They become the session's, unless the session already has defaults. */
-    private CompletionStage<Result> onLoggedIn(Backend backend, Attempt attempt, boolean reused) {
+    private void adopt(Backend backend, Attempt attempt) {
+        backend.transferTo(owner);
         backend.database(attempt.database());
         backend.charset(Collation.charset(attempt.login().collation()));
-        String version = versionOf(backend);
-        return InternalQuery.run(backend, LoginDefaults.query(version)).thenCompose(response -> {
-            LoginDefaults found = response.value()
-                    .map(text -> LoginDefaults.parse(version, text))
-                    .orElse(null);
-            backend.lastDefaults(
-                    backend.route().local() ? null : response.value().orElse(null));
-            if (found != null && !reused && backend.route().local()) {
-                reaper.count(backend.channel(), found.maxConnections());
-            }
-            // A reset does not run init_connect, and the pool's own queries begin a transaction without autocommit.
-            boolean needsLogin = found != null && (found.runsInitConnect() || !found.autocommit());
-            if (isCancelled(attempt)) {
-                backend.close();
-                return completedFuture(ABORTED);
-            }
-            if (needsLogin && reused && backend.route().local()) {
+    }
+
+    private CompletionStage<Result> readDefaults(Backend backend, Attempt attempt, History history) {
+        adopt(backend, attempt);
+        return InternalQuery.run(backend, LoginDefaults.query(versionOf(backend)))
+                .thenCompose(response -> onDefaultsRead(backend, attempt, response, history));
+    }
+
+    /** Continues with the defaults of a backend. They become the session's, unless the session already has defaults. */
+    private CompletionStage<Result> onDefaultsRead(
+            Backend backend, Attempt attempt, InternalQuery.Result response, History history) {
+        boolean local = backend.route().local();
+        LoginDefaults found = response.value()
+                .map(text -> LoginDefaults.parse(versionOf(backend), text))
+                .orElse(null);
+        backend.lastDefaults(local ? null : response.value().orElse(null));
+        if (found != null && local) {
+            reaper.count(backend.channel(), found.maxConnections());
+        }
+        if (isCancelled(attempt)) {
+            backend.close();
+            return completedFuture(ABORTED);
+        }
+        // A reset does not run init_connect, and the pool's own queries begin a transaction without autocommit.
+        if (local && found != null && (found.runsInitConnect() || !found.autocommit())) {
+            if (history != History.NEW) {
                 backend.close();
                 return connect(attempt);
             }
-            pending = null;
-            backends.add(backend);
-            return initialize(backend, attempt, response, found);
-        });
+            backend.markNotReusable();
+        }
+        pending = null;
+        backends.add(backend);
+        return initialize(backend, attempt, response, found, history);
     }
 
     /**
@@ -311,7 +340,11 @@ final class BackendFactory {
     }
 
     private CompletionStage<Result> initialize(
-            Backend backend, Attempt attempt, InternalQuery.Result response, @Nullable LoginDefaults found) {
+            Backend backend,
+            Attempt attempt,
+            InternalQuery.Result response,
+            @Nullable LoginDefaults found,
+            History history) {
         LoginDefaults wanted = session.state().loginDefaults();
         Deque<String> setup = new ArrayDeque<>();
         if (found == null) { // With an expired password, a new session can still change that password.
@@ -331,11 +364,6 @@ final class BackendFactory {
                 setup.add(new String(sql.getBytes(backend.charset()), StandardCharsets.ISO_8859_1));
             });
         }
-        LocalEngine engine = attempt.engine();
-        if (backend.route().local() && engine != null) {
-            setup.addFirst(
-                    engine.flavor().sessions().setup(session.state().tracked().variables()));
-        }
         if (backend.route().role() == ConnectionRole.WRITER) {
             attempt.initialSql().ifPresent(setup::add);
             Set<StateKind> lost = session.state().lost().values();
@@ -348,10 +376,33 @@ final class BackendFactory {
                 // MySQL's status flag shows autocommit as on until the variable changes.
                 setup.addAll(List.of("SET autocommit = 1", "SET autocommit = 0"));
             }
-        } else { // A session reads locally only while its autocommit is on.
-            setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(versionOf(backend)) + " = 1");
         }
+        LocalEngine engine = attempt.engine();
+        if (!backend.route().local() || engine == null) {
+            return setUp(backend, attempt, setup);
+        }
+        SetupScript script = setupScript(backend, engine);
+        if (history == History.PREPARED && setup.isEmpty() && script.equals(backend.setupScript())) {
+            if (script.accessMode().isEmpty()) {
+                response.value().ifPresent(backend::unchangedDefaults);
+            }
+            return completedFuture(OPENED);
+        }
+        backend.setupScript(script);
+        setup.addFirst(script.tracking());
+        script.accessMode().ifPresent(setup::add);
         return setUp(backend, attempt, setup);
+    }
+
+    private SetupScript setupScript(Backend backend, LocalEngine engine) {
+        String version = versionOf(backend);
+        return new SetupScript(
+                LoginDefaults.query(version),
+                engine.flavor().sessions().setup(session.state().tracked().variables()),
+                // A session reads locally only while its autocommit is on.
+                backend.route().role() == ConnectionRole.READER
+                        ? Optional.of("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(version) + " = 1")
+                        : Optional.empty());
     }
 
     /** Returns the backend's own version, because the leader's engine differs from this node's during an upgrade. */

@@ -23,6 +23,7 @@ import io.shareddb.proxy.mysql.command.LongStatement;
 import io.shareddb.proxy.mysql.command.LongStatementCheck;
 import io.shareddb.proxy.mysql.command.Request;
 import io.shareddb.proxy.mysql.policy.FailurePolicy;
+import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -50,6 +51,7 @@ public final class CommandExecutor implements Backend.Owner {
     private final StatementRecorder recorder;
     private final CurrentExecution active;
     private final CommitAttribution attribution;
+    private final AccountChangeNotice accountNotice;
     private final Continuity continuity;
     private final ConnectionLossHandler lossHandler;
     private final BackendOpener opener;
@@ -82,6 +84,7 @@ public final class CommandExecutor implements Backend.Owner {
         this.recorder = new StatementRecorder(session, shared.statistics());
         this.active = new CurrentExecution(session, recorder);
         this.attribution = new CommitAttribution(session);
+        this.accountNotice = new AccountChangeNotice(session, shared.queries());
         this.continuity = new Continuity(session, shared.outcomes(), this);
         this.lossHandler =
                 new ConnectionLossHandler(session, shared.poisonQueries(), active, recorder, continuity, this::retry);
@@ -223,7 +226,7 @@ public final class CommandExecutor implements Backend.Owner {
         if (!reading && state.isMultiplexable()) {
             session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
             session.backends().writer().ifPresent(state::onWriterLost);
-            session.backends().releaseAllTo(shared.pool(), state.variables());
+            session.backends().releaseAllTo(shared.pool(), state.variables(), /* mayHoldLocks= */ false);
         }
     }
 
@@ -280,7 +283,7 @@ public final class CommandExecutor implements Backend.Owner {
                 && !client.isKilled()
                 && !session.state().lost().transactionLost()
                 && !client.commands().isForwarding()
-                && session.state().isClean();
+                && session.state().isResettable();
     }
 
     /** Cancels the response in flight, and closes the backends or returns them to the pool. */
@@ -297,7 +300,11 @@ public final class CommandExecutor implements Backend.Owner {
     private void releaseOrCloseBackends(boolean reusable) {
         continuity.reset();
         if (reusable) {
-            session.backends().releaseAllTo(shared.pool(), session.state().variables());
+            session.backends()
+                    .releaseAllTo(
+                            shared.pool(),
+                            session.state().variables(),
+                            !session.state().pins().isEmpty());
         } else {
             session.backends().closeAll();
         }
@@ -423,6 +430,7 @@ public final class CommandExecutor implements Backend.Owner {
         @Override
         public void sending(ResponseListener response) {
             continuity.onSending(response);
+            accountNotice.onSending();
         }
 
         @Override
@@ -455,6 +463,11 @@ public final class CommandExecutor implements Backend.Owner {
                 response.request().fingerprint().ifPresent(guard::recordCompletion);
             }
             recorder.recordCompletion(response);
+            Statement statement = response.request().statement();
+            if (response.backend().route().local()
+                    && (statement.has(Statement.Effect.SETS_GLOBALS) || statement.callsStoredRoutine())) {
+                session.engine().onGlobalsChanged();
+            }
             if (active.inFlight() != response) {
                 return;
             }
@@ -474,10 +487,11 @@ public final class CommandExecutor implements Backend.Owner {
             }
             active.beginTracking();
             client.withhold();
+            Runnable finish = () -> accountNotice.send(response, () -> onTracked(response));
             if (response.mayHaveChangedSession()) {
-                new SessionVariableTracker(session, response, () -> onTracked(response)).track(response);
+                new SessionVariableTracker(session, response, finish).track(response);
             } else {
-                onTracked(response);
+                finish.run();
             }
         }
 

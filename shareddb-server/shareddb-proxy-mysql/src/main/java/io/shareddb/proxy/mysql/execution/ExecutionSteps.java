@@ -379,11 +379,19 @@ final class ExecutionSteps implements Execution.Listener {
 
     private StepResult runQuery(Request.ProxyQuery query, Backend backend) {
         backend.diagnostics().clear();
-        return new Pending(InternalQuery.run(backend, query.text())
-                .thenApply(result -> new End(() -> {
-                    active.cancel();
-                    query.callback().accept(result);
-                })));
+        Optional<String> known = backend.knownAnswer(query.text());
+        if (known.isPresent()) {
+            return endQuery(
+                    query, InternalQuery.Result.of(known.get(), session.state().lastStatus()));
+        }
+        return new Pending(InternalQuery.run(backend, query.text()).thenApply(result -> endQuery(query, result)));
+    }
+
+    private End endQuery(Request.ProxyQuery query, InternalQuery.Result result) {
+        return new End(() -> {
+            active.cancel();
+            query.callback().accept(result);
+        });
     }
 
     /** Completes a login or a change of user, which only needed a backend. */

@@ -64,6 +64,9 @@ final class SessionVariableTracker {
         ClientCommand request = response.request();
         Statement statement = request.statement();
         boolean upToDate = isUpToDate();
+        if (response.warned() || response.failed()) {
+            state.variables().onWarning();
+        }
         if (response.failed()) {
             // These variables were set before the failure.
             response.reported().variables().keySet().forEach(this::scheduleQuery);

@@ -9,7 +9,6 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.CommittedHistory;
-import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
@@ -74,6 +73,9 @@ public final class ProxyStatements {
         }
         if (statement instanceof ProxyStatement.AdoptVariables adopt) {
             return Optional.of(peer ? adoptVariables(adopt.seq()) : refusePeerStatement());
+        }
+        if (statement instanceof ProxyStatement.LearnCommit learn) {
+            return Optional.of(peer ? learnCommit(learn.seq()) : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.Sessions) {
             return Optional.of(peer ? sessions() : refusePeerStatement());
@@ -238,17 +240,26 @@ public final class ProxyStatements {
     }
 
     private CompletionStage<Reply> adoptVariables(long seq) {
-        Topology cluster = session.cluster();
-        cluster.history().expedite(ReadDemand.WAITING);
-        return cluster.history()
-                .whenCommitted(seq)
-                .toCompletableFuture()
-                .orTimeout(OneShotQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(reached -> cluster.adoptVariables(OneShotQueries.PEER_TIMEOUT))
-                .toCompletableFuture()
+        return whenCommitted(seq)
+                .thenCompose(reached -> session.cluster().adoptVariables(OneShotQueries.PEER_TIMEOUT))
+                .whenComplete((done, failure) -> session.engine().onGlobalsChanged())
                 .orTimeout(OneShotQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync(
                         (done, failure) -> seqResult(seq), session.channel().eventLoop());
+    }
+
+    private CompletionStage<Reply> learnCommit(long seq) {
+        return whenCommitted(seq)
+                .handleAsync(
+                        (done, failure) -> seqResult(seq), session.channel().eventLoop());
+    }
+
+    private CompletableFuture<Void> whenCommitted(long seq) {
+        CommittedHistory history = session.cluster().history();
+        history.expedite(ReadDemand.WAITING);
+        return history.whenCommitted(seq)
+                .toCompletableFuture()
+                .orTimeout(OneShotQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Refuses a client locally. If a follower forwarded the statement, the leader would receive it from a peer. */

@@ -65,7 +65,10 @@ public final class SessionAcceptor {
                 Collections.min(List.of(timeouts.engineIdle(), IdleReaper.SHORTAGE_DELAY))
                         .dividedBy(2),
                 node.metrics(),
-                node.access()::accountsSeq);
+                node.access(),
+                node.engine(),
+                connector,
+                node.nanoTime());
         this.watermark = new AppliedWatermark(node.cluster().history(), timeouts.ownWriteWait());
         this.idleReaper = new IdleReaper(node.config(), sessions, pool);
         CommandExecutor.Shared shared = new CommandExecutor.Shared(

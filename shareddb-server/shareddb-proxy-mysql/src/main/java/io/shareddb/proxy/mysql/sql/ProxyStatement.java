@@ -19,6 +19,9 @@ public sealed interface ProxyStatement {
      */
     record AdoptVariables(long seq) implements ProxyStatement {}
 
+    /** {@code SHOW SHAREDDB COMMIT seq}, for peers only. Completes when this node knows of that transaction. */
+    record LearnCommit(long seq) implements ProxyStatement {}
+
     /** {@code SHOW SHAREDDB SESSIONS}, for peers only. Returns this node's rows for {@code SHOW PROCESSLIST}. */
     record Sessions() implements ProxyStatement {}
 
@@ -122,9 +125,13 @@ public sealed interface ProxyStatement {
         }
         if (tokens.size() == 4
                 && tokens.get(1).isWord("SHAREDDB")
-                && tokens.get(2).isWord("VARIABLES")) {
-            String seq = tokens.get(3).text();
-            return seq.matches("\\d{1,18}") ? Optional.of(new AdoptVariables(Long.parseLong(seq))) : Optional.empty();
+                && tokens.get(3).text().matches("\\d{1,18}")) {
+            long seq = Long.parseLong(tokens.get(3).text());
+            return switch (tokens.get(2).text()) {
+                case "VARIABLES" -> Optional.of(new AdoptVariables(seq));
+                case "COMMIT" -> Optional.of(new LearnCommit(seq));
+                default -> Optional.empty();
+            };
         }
         if (tokens.size() != 3 || !tokens.get(1).isWord("SHAREDDB")) {
             return Optional.empty();

@@ -24,6 +24,9 @@ public record SessionPin(StateKind reason, String name) {
      */
     public static final SessionPin RENAMED_TABLE = new SessionPin(StateKind.TEMPORARY_TABLE, "*renamed");
 
+    /** Records a call of {@code CONNECTION_ID()}, whose result must not change while the session lasts. */
+    public static final SessionPin CONNECTION_ID = new SessionPin(StateKind.ROUTINE, "CONNECTION_ID");
+
     private static final Pattern PLAIN_NAME = Pattern.compile("[\\w$.]{1,64}");
 
     /** Returns a pin without a name. */

@@ -5,6 +5,8 @@ import io.shareddb.proxy.mysql.sql.SystemVariableNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,8 +40,10 @@ public record LoginDefaults(List<String> variables, List<String> values) {
     private static final List<String> MYSQL = withCommon(RECENT + " max_execution_time");
     private static final List<String> MARIADB = withCommon(RECENT + MARIADB_ONLY);
     private static final List<String> OLD_MARIADB = withCommon("tx_read_only tx_isolation" + MARIADB_ONLY);
+    private static final Map<List<String>, String> QUERIES = Stream.of(MYSQL, MARIADB, OLD_MARIADB)
+            .collect(Collectors.toUnmodifiableMap(variables -> variables, LoginDefaults::buildQuery));
     private static final int RENAMED_VARIABLES = 2;
-    private static final Pattern OLD_VERSION = Pattern.compile("(5[.]5[.]5-)?(10|11[.][01])[.].*MariaDB.*");
+    private static final Pattern OLD_VERSION = Pattern.compile("(5[.]5[.]5-)?(10|11[.][01])[.]");
     private static final Pattern NUMBER = Pattern.compile("[\\d.]+");
 
     private static List<String> withCommon(String names) {
@@ -48,7 +52,10 @@ public record LoginDefaults(List<String> variables, List<String> values) {
     }
 
     private static List<String> variablesOf(String version) {
-        return OLD_VERSION.matcher(version).matches() ? OLD_MARIADB : version.contains("MariaDB") ? MARIADB : MYSQL;
+        if (!version.contains("MariaDB")) {
+            return MYSQL;
+        }
+        return OLD_VERSION.matcher(version).lookingAt() ? OLD_MARIADB : MARIADB;
     }
 
     /** Returns the variable that makes a session read-only on an engine of {@code version}. */
@@ -58,8 +65,12 @@ public record LoginDefaults(List<String> variables, List<String> values) {
 
     /** Returns the query for an engine of {@code version}, whose single value {@link #parse} accepts. */
     public static String query(String version) {
-        return "SELECT CONCAT_WS(CHAR(0), " + String.join(", ", FACTS) + ", @@"
-                + String.join(", @@", variablesOf(version)) + GLOBAL_TRACKERS + ") LIMIT 1";
+        return Objects.requireNonNull(QUERIES.get(variablesOf(version)));
+    }
+
+    private static String buildQuery(List<String> variables) {
+        return "SELECT CONCAT_WS(CHAR(0), " + String.join(", ", FACTS) + ", @@" + String.join(", @@", variables)
+                + GLOBAL_TRACKERS + ") LIMIT 1";
     }
 
     /** Parses the result of {@link #query}. Most sessions have the same values, so they share the strings. */
@@ -125,6 +136,9 @@ public record LoginDefaults(List<String> variables, List<String> values) {
      * be of another series, which lacks some variables and has other names for the first two.
      */
     public List<String> restoreVariables(LoginDefaults other) {
+        if (equals(other)) {
+            return List.of();
+        }
         List<String> statements = new ArrayList<>();
         for (int i = 0; i < variables.size(); i++) {
             String name = (i < RENAMED_VARIABLES ? other.variables : variables).get(i);

@@ -34,6 +34,11 @@ public final class Pins {
         return pins.isEmpty();
     }
 
+    /** Returns whether each pin is a lock from {@code GET_LOCK}, which the session may have released already. */
+    boolean areOnlyNamedLocks() {
+        return pins.stream().allMatch(pin -> pin.reason() == StateKind.NAMED_LOCK);
+    }
+
     /** Returns whether the session has a lock or a {@code SET TRANSACTION} that will probably end soon. */
     public boolean hasRecentLock() {
         return hasLock() && System.nanoTime() - lockedSinceNanos < BRIEF.toNanos();

@@ -100,13 +100,13 @@ public final class SessionConnections {
     }
 
     /** Releases all connections to the pool, where other sessions may reuse them. */
-    public void releaseAllTo(BackendPool pool, SessionSettings settings) {
+    public void releaseAllTo(BackendPool pool, SessionSettings settings, boolean mayHoldLocks) {
         if (writer != null && settings.waitTimeout().isPresent()) {
             writer.lastDefaults(null); // The leader may close it at any time, so no write may travel with its reset.
         }
         for (Backend backend : all()) {
             remove(backend);
-            pool.release(backend);
+            pool.release(backend, mayHoldLocks);
         }
     }
 

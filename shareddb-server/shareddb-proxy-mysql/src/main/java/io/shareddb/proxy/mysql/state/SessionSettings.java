@@ -42,6 +42,7 @@ public final class SessionSettings {
     private long version;
     private long retainedBytes;
     private boolean overflowed;
+    private boolean mayWarn;
     private String database = "";
     private boolean autoIsNull;
     private @Nullable Duration waitTimeout;
@@ -151,6 +152,16 @@ public final class SessionSettings {
     /** Returns whether settings were dropped, so that the session cannot be restored on another connection. */
     boolean overflowed() {
         return overflowed;
+    }
+
+    /** Records that a command which may have added an entry has raised a warning or an error. */
+    public void onWarning() {
+        mayWarn = true;
+    }
+
+    /** Returns whether a replay of the entries may leave a warning behind. */
+    public boolean mayWarn() {
+        return mayWarn;
     }
 
     /** Returns the statements that have changed how the engine parses SQL. */

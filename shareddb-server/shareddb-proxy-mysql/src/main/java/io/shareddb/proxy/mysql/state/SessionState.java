@@ -45,6 +45,7 @@ public final class SessionState {
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
+    private boolean knowsConnectionId;
     private boolean peerSetting;
     private boolean writerRequested;
     private boolean insertIdUnknown;
@@ -186,8 +187,11 @@ public final class SessionState {
 
     /** Returns whether every statement must run on the connection to the leader. */
     public boolean isPinned() {
-        return !pins.isEmpty()
-                || programs.holdsState()
+        return !pins.isEmpty() || hasOtherLeaderState();
+    }
+
+    private boolean hasOtherLeaderState() {
+        return programs.holdsState()
                 || variables.isNearlyFull()
                 || variables.autoIsNull()
                 || inTransaction()
@@ -202,12 +206,14 @@ public final class SessionState {
         return isClean() && !peerSetting && !prepared.hasLongDataAtEngine();
     }
 
-    /**
-     * Returns whether the backends can be reused after the session ends: a reset clears all their state, and they hold
-     * no locks in the meantime.
-     */
+    /** Returns whether the backends hold neither locks nor other state that only they know. */
     public boolean isClean() {
-        return !isPinned() && !hiddenState && !holdsLeaderConnection();
+        return pins.isEmpty() && !knowsConnectionId && isResettable();
+    }
+
+    /** Returns whether the backends can be reused after the session ends, because a reset clears all their state. */
+    public boolean isResettable() {
+        return pins.areOnlyNamedLocks() && !hasOtherLeaderState() && !hiddenState && !holdsLeaderConnection();
     }
 
     /** Records that the engine may hold session state that the proxy cannot detect. */
@@ -340,7 +346,9 @@ public final class SessionState {
     public void beginStatement(Statement statement, Supplier<String> sql, ProxyMetrics metrics) {
         pins.beginStatement();
         for (SessionPin pin : statement.addsPins()) {
-            if (pin.reason() == StateKind.ROUTINE) {
+            if (pin.equals(SessionPin.CONNECTION_ID)) {
+                knowsConnectionId = true;
+            } else if (pin.reason() == StateKind.ROUTINE) {
                 hiddenState = true;
             } else if (pin.reason() == StateKind.INSERT_ID) {
                 invalidateInsertId();
