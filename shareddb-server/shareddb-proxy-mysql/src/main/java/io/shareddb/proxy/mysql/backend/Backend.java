@@ -110,6 +110,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     private Setup setup = Setup.DONE;
     private long variablesVersion;
     private String database = "";
+    private long databaseSeq;
     private Charset charset = StandardCharsets.UTF_8;
     private boolean settingsRestorePending;
     private boolean preparedSinceLastOk;
@@ -311,6 +312,15 @@ public final class Backend extends ChannelInboundHandlerAdapter {
 
     public void database(String name) {
         database = name;
+    }
+
+    /** Returns the transaction up to which this connection has the current options of its default database. */
+    public long databaseSeq() {
+        return databaseSeq;
+    }
+
+    public void databaseSeq(long seq) {
+        databaseSeq = seq;
     }
 
     /** Returns the character set in which the server expects SQL text. */

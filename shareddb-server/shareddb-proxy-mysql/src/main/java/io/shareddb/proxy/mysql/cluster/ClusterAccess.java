@@ -6,6 +6,8 @@ import io.shareddb.proxy.mysql.listener.StatementListener;
 import io.shareddb.proxy.mysql.programs.HazardCache;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** The {@link Topology} and the information about MySQL engines. Thread-safe, never blocks. */
 public interface ClusterAccess {
@@ -15,6 +17,16 @@ public interface ClusterAccess {
      * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.
      */
     long accountsSeq();
+
+    /** Returns the last transaction that may have altered, replaced or dropped a database; 0 if none is known. */
+    default long databasesSeq() {
+        return 0;
+    }
+
+    /** Reads the engine's global {@code sql_mode}. The stage never fails, and is empty without a prompt answer. */
+    default CompletionStage<Optional<String>> globalSqlMode() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
 
     /** Returns whether this node's engine is known to have applied the last account change. */
     default boolean hasCurrentAccounts() {

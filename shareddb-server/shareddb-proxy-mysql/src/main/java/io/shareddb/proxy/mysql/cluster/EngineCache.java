@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** Caches the description of the local engine, so that statements need not request it from the node. Thread-safe. */
 public final class EngineCache {
     private final ClusterAccess cluster;
+    private final GreetingStatus greeting;
     private final AtomicLong globalsVersion = new AtomicLong();
     private volatile @Nullable LocalEngine cached;
 
     public EngineCache(ClusterAccess cluster) {
         this.cluster = cluster;
+        this.greeting = new GreetingStatus(cluster, globalsVersion::get);
     }
 
     /** Returns the engine; empty while it is not running. */
@@ -47,6 +49,10 @@ public final class EngineCache {
         return lastKnown().map(engine -> cluster.oldestVersion()
                 .map(engine.flavor().sessions()::greetingVersion)
                 .orElse(engine.version()));
+    }
+
+    public GreetingStatus greeting() {
+        return greeting;
     }
 
     /** Returns a number that grows with each call of {@link #onGlobalsChanged}. */

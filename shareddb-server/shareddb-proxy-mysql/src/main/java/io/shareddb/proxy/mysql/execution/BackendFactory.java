@@ -238,6 +238,7 @@ final class BackendFactory {
             return completedFuture(ABORTED);
         }
         backend.markReusable(new Backend.Origin(attempt.address(), attempt.login(), attempt.database(), attempt.seq()));
+        backend.databaseSeq(attempt.seq());
         return readDefaults(backend, attempt, History.NEW);
     }
 
@@ -354,6 +355,9 @@ final class BackendFactory {
             }
         } else if (wanted == null) {
             session.state().adoptDefaults(found, response.status());
+            if (!found.runsInitConnect()) {
+                session.engine().greeting().onSqlMode(found.sqlMode());
+            }
         } else if (attempt.login().principal().account().identity().isPresent()
                 && !found.account().equals(wanted.account())) {
             return completedFuture(refuse(backend, ProxyErrors.otherAccount(found.account(), wanted.account())));

@@ -89,13 +89,25 @@ final class HandshakeHandler implements Authenticator {
         session = proxySession;
         sessions.add(proxySession.handle());
         channel.closeFuture().addListener(closed -> proxySession.channelClosed());
+        CompletableFuture<ServerStatus> status = node.engine().greeting().get();
+        if (status.isDone() || isPeer()) { // A peer has no use for the flags.
+            greet(channel, proxySession, status.getNow(ServerStatus.AUTOCOMMIT));
+        } else {
+            status.thenAcceptAsync(flags -> greet(channel, proxySession, flags), channel.eventLoop());
+        }
+    }
+
+    private void greet(Channel channel, ProxySession proxySession, ServerStatus status) {
+        if (!channel.isOpen()) {
+            return;
+        }
         String version = node.engine().greetingVersion().orElse(FALLBACK_VERSION);
         ServerLoginConfig config = new ServerLoginConfig(
                 version,
-                id,
+                proxySession.handle().id(),
                 ClientCapabilities.offered(version.contains("MariaDB")),
                 io.shareddb.protocol.capability.Collation.UTF8MB4_GENERAL_CI,
-                ServerStatus.AUTOCOMMIT,
+                status,
                 io.shareddb.protocol.auth.NativePassword.NAME,
                 node.config().tls().context(),
                 node.config().timeouts().handshake(),

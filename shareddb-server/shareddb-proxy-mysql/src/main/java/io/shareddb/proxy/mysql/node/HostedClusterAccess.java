@@ -13,6 +13,7 @@ import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.ProxyHost;
 import io.shareddb.proxy.Topology;
@@ -24,7 +25,13 @@ import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /** Derives the MySQL proxy's view of the cluster from its node. Thread-safe and non-blocking. */
@@ -32,7 +39,13 @@ final class HostedClusterAccess implements ClusterAccess {
     /** The maximum time that a check of an account waits for this node's engine to apply account changes. */
     private static final Duration ACCOUNT_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The maximum time that a greeting waits for the engine. */
+    private static final Duration SQL_MODE_TIMEOUT = Duration.ofMillis(500);
+
+    private static final Pattern NAMES_DATABASE = Pattern.compile("(?i)\\b(DATABASE|SCHEMA)\\b");
+
     private final ProxyHost host;
+    private final Executor sqlModeReader = WorkerPools.create(1, 1, "sql-mode");
     // A client may log in to any node right after an account change, so that change must not wait for a batch.
     private final LoggedStatements statements =
             new LoggedStatements(() -> topology().history().expedite(ReadDemand.WAITING));
@@ -41,12 +54,18 @@ final class HostedClusterAccess implements ClusterAccess {
 
     // This node has not examined the transactions up to this one, so any of them may have changed accounts.
     private volatile long unobservedSeq;
+    private volatile long databasesSeq;
 
     HostedClusterAccess(ProxyHost host) {
         this.host = host;
         this.hazards = new HazardCache(host::engineVersions, this::findHazard);
         statements.addDdlListener(ddl -> programs.onDdlCommitted(ddl.seq(), ddl.sql()));
         statements.addDdlListener(ddl -> hazards.onDdlCommitted(ddl.sql()));
+        statements.addDdlListener(ddl -> {
+            if (NAMES_DATABASE.matcher(ddl.sql()).find()) {
+                databasesSeq = ddl.seq();
+            }
+        });
         host.onChange(role -> {
             if (!role.writable()) {
                 programs.invalidate(); // The engine may be reseeded before it leads again.
@@ -74,6 +93,29 @@ final class HostedClusterAccess implements ClusterAccess {
     @Override
     public long accountsSeq() {
         return Math.max(unobservedSeq, statements.accountsSeq());
+    }
+
+    @Override
+    public long databasesSeq() {
+        return databasesSeq;
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> globalSqlMode() {
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> adminDataSource().map(HostedClusterAccess::readSqlMode), sqlModeReader)
+                    .orTimeout(SQL_MODE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(failure -> Optional.empty());
+        } catch (RejectedExecutionException e) { // The earlier queries hang.
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+    }
+
+    private static String readSqlMode(DataSource source) {
+        try (AdminSession session = AdminSession.open(source, ACCOUNT_SYNC_TIMEOUT)) {
+            return session.value("SELECT @@GLOBAL.sql_mode");
+        }
     }
 
     @Override

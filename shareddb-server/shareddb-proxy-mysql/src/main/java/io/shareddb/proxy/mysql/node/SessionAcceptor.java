@@ -99,6 +99,7 @@ public final class SessionAcceptor {
     /** Passes a change of the node's role or of the leader to the pool and to all sessions. */
     public void roleChanged(RoleView view) {
         pool.clear();
+        node.engine().onGlobalsChanged(); // The engine may have restarted.
         if (!view.writable()) {
             // Reads must see the commits that this node acknowledged as leader.
             watermark.recordSeen(node.cluster().history().committedSeq());

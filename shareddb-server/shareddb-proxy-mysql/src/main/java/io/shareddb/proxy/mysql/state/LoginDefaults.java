@@ -97,6 +97,10 @@ public record LoginDefaults(List<String> variables, List<String> values) {
         return value("autocommit").matches("1|ON");
     }
 
+    public String sqlMode() {
+        return value("sql_mode");
+    }
+
     public boolean runsInitConnect() {
         return !values.get(3).equals("0");
     }

@@ -58,7 +58,7 @@ public final class SessionState {
 
     /** Keeps the escape mode of {@code former} after a reset, because drivers escape strings by the status flags. */
     public void assumeDefaults(LoginDefaults former) {
-        if (former.value("sql_mode").contains("NO_BACKSLASH_ESCAPES")) {
+        if (former.sqlMode().contains("NO_BACKSLASH_ESCAPES")) {
             transaction.disableBackslashEscapes();
         }
     }
