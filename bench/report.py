@@ -203,7 +203,8 @@ def _page_time(cells):
     rows = []
     for case in QUIET_BLOG_VIEW, BLOG_VIEW, WIKI_VIEW, WIKI_SAVE, SHORT_CONNECTIONS:
         metric, unit = ("rate", "") if case == SHORT_CONNECTIONS else ("time_ms", " ms")
-        peer = cells.median(PAGE_TIME, "mysql", LOCAL, f"{case}:{FIRST_MINUTES}", REFERENCES["mysql"], metric, unit=unit)
+        peer = cells.median(
+            PAGE_TIME, "mysql", LOCAL, f"{case}:{FIRST_MINUTES}", REFERENCES["mysql"], metric, unit=unit)
         rows.append([case, peer, *(cells.ratio(PAGE_TIME, "mysql", LOCAL, f"{case}:{phase}", target)
                                    for phase, target in columns)])
     return _table(["Case", "Semi-sync", *(f"{ROLES[target].capitalize()}, {phase}" for phase, target in columns)], rows)

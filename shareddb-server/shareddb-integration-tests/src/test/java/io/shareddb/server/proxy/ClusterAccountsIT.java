@@ -3,6 +3,8 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.shareddb.api.peer.ClusterService.PasswordRequest;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.EngineUnderTest;
@@ -12,9 +14,13 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.layout.PasswordInbox;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.handshake.Greeting;
 import io.shareddb.server.endtoend.Layout;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -250,10 +256,13 @@ class ClusterAccountsIT {
 
     @Test
     void loginFailsOnceItsDatabaseIsDropped() throws Exception {
-        execute(cluster.leader().clientPort(), ROOT, "CREATE DATABASE brief");
+        execute(cluster.leader().clientPort(), ROOT, "CREATE DATABASE brief", "CREATE TABLE brief.t (id INT KEY)");
         cluster.awaitApplied();
         for (int port : ports()) {
-            TestProxy.connectTo(port, "brief", ADMIN, "").close();
+            try (Connection connection = TestProxy.connectTo(port, "brief", ADMIN, "");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("DELETE FROM t"); // A follower then pools a connection to the leader too.
+            }
         }
 
         execute(cluster.leader().clientPort(), ROOT, "DROP DATABASE brief");
@@ -263,6 +272,55 @@ class ClusterAccountsIT {
             SQLException refused =
                     catchThrowableOfType(SQLException.class, () -> TestProxy.connectTo(port, "brief", ADMIN, ""));
             assertThat(refused.getErrorCode()).isEqualTo(1049);
+        }
+    }
+
+    @Test
+    void newTablesTakeTheAlteredCharacterSetOfTheirDatabase() throws Exception {
+        int port = cluster.leader().clientPort();
+        execute(port, ROOT, "CREATE DATABASE legacy CHARACTER SET latin1");
+        try (Connection old = TestProxy.connectTo(port, "legacy", ADMIN, "")) {
+            TestProxy.connectTo(port, "legacy", ADMIN, "").close();
+
+            execute(port, ROOT, "ALTER DATABASE legacy CHARACTER SET utf8mb4");
+
+            try (Connection fresh = TestProxy.connectTo(port, "legacy", ADMIN, "");
+                    Statement statement = old.createStatement()) {
+                assertThat(ProxyEngine.queryValue(fresh, "SELECT @@character_set_database"))
+                        .isEqualTo("utf8mb4");
+                statement.execute("CREATE TABLE words (word VARCHAR(9) PRIMARY KEY)");
+                statement.execute("INSERT INTO words VALUES ('日本')");
+            }
+            cluster.assertEnginesEqual();
+        } finally {
+            execute(port, ROOT, "DROP DATABASE legacy");
+        }
+    }
+
+    /** Returns whether the status flags of the greeting have {@code NO_BACKSLASH_ESCAPES}. */
+    private static boolean announcesNoBackslashEscapes(int port) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            byte[] header = socket.getInputStream().readNBytes(4);
+            ByteBuf payload = Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(header[0] & 0xff));
+            return Greeting.read(payload).status().has(StatusFlag.NO_BACKSLASH_ESCAPES);
+        }
+    }
+
+    @Test
+    void greetingTellsDriversHowToEscapeStrings() throws Exception {
+        try (Connection connection = TestProxy.connect(cluster.leader().clientPort(), ADMIN, "");
+                Statement statement = connection.createStatement()) {
+            try {
+                statement.execute("SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES'");
+                for (int port : ports()) {
+                    assertThat(announcesNoBackslashEscapes(port)).isTrue();
+                }
+            } finally {
+                statement.execute("SET GLOBAL sql_mode = DEFAULT");
+            }
+        }
+        for (int port : ports()) {
+            assertThat(announcesNoBackslashEscapes(port)).isFalse();
         }
     }
 

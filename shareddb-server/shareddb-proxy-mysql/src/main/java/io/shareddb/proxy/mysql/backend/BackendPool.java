@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The pool prepares a backend when it is released, so that the next login does not wait for the engine. That work is
  * repeated if DDL or a change of the global variables has followed it, or if it is older than five seconds.
  *
- * <p>A backend has the privileges from the time of its login. The pool therefore keeps none that is older than a minute
- * or that predates an account change in the transaction history.
+ * <p>A backend has the privileges from the time of its login, and on MariaDB also the options of its database. The pool
+ * therefore keeps none that is older than a minute, or that predates a change of either in the transaction history.
  *
  * <p>Thread-safe. {@link #acquire} and {@link #release} must be called on the backend's event loop.
  */
@@ -154,7 +154,7 @@ public final class BackendPool implements Backend.Owner {
         if (candidates.isEmpty()) {
             idleByKey.remove(key);
         }
-        if (!hasCurrentPrivileges(found.backend())) {
+        if (!hasCurrentLogin(found.backend())) {
             found.backend().close();
             return Optional.empty();
         }
@@ -180,7 +180,7 @@ public final class BackendPool implements Backend.Owner {
         Backend.Origin origin = backend.origin();
         boolean withinMaxAge = System.nanoTime() - backend.openedNanos() < MAX_AGE.toNanos();
         if (origin == null
-                || !hasCurrentPrivileges(backend)
+                || !hasCurrentLogin(backend)
                 || !backend.isIdle()
                 || !withinMaxAge
                 || idleCount.get() >= MAX_IDLE) {
@@ -238,10 +238,10 @@ public final class BackendPool implements Backend.Owner {
                 .addLast(idle);
     }
 
-    /** Returns whether no account has changed since {@code backend} logged in. */
-    private boolean hasCurrentPrivileges(Backend backend) {
+    /** Returns whether neither an account nor a database has changed since {@code backend} logged in. */
+    private boolean hasCurrentLogin(Backend backend) {
         Backend.Origin origin = backend.origin();
-        return origin != null && origin.seq() >= cluster.accountsSeq();
+        return origin != null && origin.seq() >= Math.max(cluster.accountsSeq(), cluster.databasesSeq());
     }
 
     /** Closes the backends that have been idle too long or are too old. May be called from any thread. */

@@ -72,7 +72,7 @@ public final class BackendReset {
         backend.write(reset.packets());
     }
 
-    /** Returns whether {@link #restoreCharsetInPreamble} is possible. It may need a statement that {@link #run} learns. */
+    /** Returns whether {@link #restoreCharsetInPreamble} has the statement that {@link #run} learns, or needs none. */
     public boolean fitsPreamble(SessionLogin login) {
         return !losesCharset(login) || setNamesByCollation.containsKey(login.collation());
     }

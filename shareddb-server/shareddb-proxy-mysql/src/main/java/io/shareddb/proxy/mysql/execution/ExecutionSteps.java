@@ -179,6 +179,7 @@ final class ExecutionSteps implements Execution.Listener {
                 new Step(ON_READER, pass -> programs.checkRead(pass.execution, pass.command())),
                 new Step(FORWARDED, pass -> programs.awaitDefinitions(pass.command())),
                 new Step(FORWARDED, pass -> programs.reportCounts(pass.execution, pass.command(), pass.backend())),
+                new Step(ON_LEADER, pass -> DatabaseRefresh.run(session, pass.command(), pass.backend())),
                 new Step(ON_LEADER, pass -> HazardStep.run(session, pass.command(), pass.backend())),
                 new Step(ON_LEADER, pass -> DdlRewriter.run(session, pass.execution, pass.command(), pass.backend())),
                 new Step(ON_LEADER, pass -> programs.requireDefinitions(pass.execution, pass.command())),

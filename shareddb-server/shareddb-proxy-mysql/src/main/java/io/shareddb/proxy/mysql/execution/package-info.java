@@ -7,8 +7,8 @@
  *   <li>{@code CommandExecutor} receives the session's events, and {@code Execution} has the progress of its command.
  *   <li>{@code BackendSelector}, {@code BackendOpener}, {@code BackendFactory} and {@code BackendDrain} provide the
  *       backend.
- *   <li>{@code ReadGate}, {@code SessionSync}, {@code Diagnostics}, {@code ProgramSteps}, {@code HazardStep} and
- *       {@code DdlRewriter} are the steps on that backend.
+ *   <li>{@code ReadGate}, {@code SessionSync}, {@code Diagnostics}, {@code ProgramSteps}, {@code DatabaseRefresh},
+ *       {@code HazardStep} and {@code DdlRewriter} are the steps on that backend.
  *   <li>A {@code BackendPath} sends the command, and a {@code ResponseListener} follows its response.
  *       {@code EngineResponseListener} holds the OK of a commit. {@code SessionVariableTracker} then records the
  *       effects.

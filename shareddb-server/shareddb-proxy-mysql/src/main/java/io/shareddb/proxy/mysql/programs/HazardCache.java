@@ -17,8 +17,8 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Remembers the statements without a hazard until DDL names one of their objects. Thread-safe and non-blocking. Checks run on
- * dedicated threads, which terminate when idle.
+ * Remembers the statements without a hazard until DDL names one of their objects. Thread-safe and non-blocking. Checks
+ * run on dedicated threads, which terminate when idle.
  */
 public final class HazardCache {
     /** Each name may cost a query. Larger checks have their own thread, so that they do not delay ordinary ones. */

@@ -12,10 +12,10 @@ import java.util.Optional;
  * Caches the classification of statements by their normalized SQL, which is the text without its numbers,
  * single-quoted strings and plain comments. A lookup takes a fraction of the time of a classification. Thread-safe.
  *
- * <p>Only plain reads and DML without other comments, variables, backslashes, double quotes and semicolons are normalized,
- * because numbers and strings do not affect their classification. The plain statements that begin and end a transaction
- * are cached by their text. A long statement is normalized only if most of it consists of strings or
- * {@link LiteralRows}. Do not use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
+ * <p>Only plain reads and DML without other comments, variables, backslashes, double quotes and semicolons are
+ * normalized, because numbers and strings do not affect their classification. The plain statements that begin and end a
+ * transaction are cached by their text. A long statement is normalized only if most of it consists of strings or {@link
+ * LiteralRows}. Do not use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
  */
 public final class ClassificationCache {
     private static final int MAX_LENGTH = 2_000; // The unit is characters.
