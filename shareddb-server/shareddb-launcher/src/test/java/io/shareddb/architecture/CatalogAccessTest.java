@@ -39,6 +39,8 @@ class CatalogAccessTest {
             "ProgramCatalog.java",
             // Asks within a client's transaction, whose own locks and uncommitted tables matter.
             "Replay.java",
+            // Compares a database with the options that a client's connection has cached.
+            "DatabaseRefresh.java",
             // Compare engines after a test, and must not share a bug with the code under test.
             "MySqlContent.java",
             "PostgresContent.java");
