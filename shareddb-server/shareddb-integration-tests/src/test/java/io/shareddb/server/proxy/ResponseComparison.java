@@ -17,6 +17,9 @@ final class ResponseComparison {
     private static final Pattern MAY_DIFFER = Pattern.compile("(?i)^\\s*(SET\\b.*session_track_|KILL\\b)");
 
     private static final Pattern REFUSED_COUNT = Pattern.compile("^ERROR 1235 .* refuses (FOUND_ROWS|ROW_COUNT)");
+    private static final Pattern REFUSED_WARNINGS =
+            Pattern.compile("^ERROR 1235 .* refuses this query of the warnings");
+    private static final String SHOW_WARNINGS = "SHOW WARNINGS";
 
     private final List<Server> servers;
     private final Pattern mayDiffer;
@@ -107,7 +110,8 @@ final class ResponseComparison {
                                 ? session.executePrepared(statement)
                                 : session.query(statement.sql()));
                 if (session.hasWarnings()) {
-                    response.addAll(session.query("SHOW WARNINGS"));
+                    response.add(SHOW_WARNINGS);
+                    response.addAll(session.query(SHOW_WARNINGS));
                 }
                 responses.add(response);
             }
@@ -121,10 +125,11 @@ final class ResponseComparison {
     private void compare(Mode mode, Corpus corpus, List<List<List<String>>> responses) {
         for (int i = 0; i < corpus.statements().size(); i++) {
             List<String> expected = responses.get(0).get(i);
+            boolean followsWarnings = i > 0 && responses.get(0).get(i - 1).contains(SHOW_WARNINGS);
             for (int server = 1; server < servers.size(); server++) {
                 List<String> actual = responses.get(server).get(i);
                 if (!actual.equals(expected)
-                        && actual.stream().noneMatch(REFUSED_COUNT.asPredicate())
+                        && !isPermittedRefusal(actual, followsWarnings)
                         && !mayDiffer.matcher(corpus.statements().get(i).sql()).find()) {
                     differences.add(mode + " " + corpus.name() + ", "
                             + servers.get(server).name() + ": "
@@ -132,6 +137,12 @@ final class ResponseComparison {
                 }
             }
         }
+    }
+
+    /** A node may refuse a question about counts, or about warnings that are older than the previous statement. */
+    private static boolean isPermittedRefusal(List<String> response, boolean followsWarnings) {
+        return response.stream().anyMatch(REFUSED_COUNT.asPredicate())
+                || (!followsWarnings && response.stream().anyMatch(REFUSED_WARNINGS.asPredicate()));
     }
 
     private static String describeDifference(List<String> expected, List<String> actual) {
