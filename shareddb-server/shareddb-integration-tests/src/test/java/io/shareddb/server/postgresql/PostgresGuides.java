@@ -19,8 +19,8 @@ import java.util.Map;
 
 /** Runs the commands of the guides for moving and upgrading PostgreSQL, as they are written. */
 public final class PostgresGuides {
-    public static final Path OLD = PostgresPrograms.find(PostgresPrograms.OLDEST, "postgres");
-    public static final Path NEW = PostgresPrograms.find(PostgresPrograms.EMBEDDED, "postgres");
+    public static final Path OLD = PostgresPrograms.findForUpgrade(PostgresPrograms.OLDEST);
+    public static final Path NEW = PostgresPrograms.findForUpgrade(PostgresPrograms.EMBEDDED);
 
     private PostgresGuides() {}
 

@@ -22,11 +22,28 @@ public final class PostgresPrograms {
      * the link {@code postgres-MAJOR} on the {@code PATH} points.
      */
     public static Path find(int major, String program) {
-        Path server = Stream.concat(
-                        Stream.of(Path.of("/usr/lib/postgresql/" + major + "/bin/postgres")),
-                        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                                .map(directory -> Path.of(directory, "postgres-" + major)))
-                .filter(Files::isExecutable)
+        return first(Stream.concat(debianServer(major), linkedServers(major)), major, program);
+    }
+
+    /**
+     * Returns the server for an upgrade. {@code pg_upgrade} can fail on the files of a minor release that is younger than
+     * itself, so this method prefers the links, whose installations all come from one source.
+     */
+    static Path findForUpgrade(int major) {
+        return first(Stream.concat(linkedServers(major), debianServer(major)), major, "postgres");
+    }
+
+    private static Stream<Path> debianServer(int major) {
+        return Stream.of(Path.of("/usr/lib/postgresql/" + major + "/bin/postgres"));
+    }
+
+    private static Stream<Path> linkedServers(int major) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, "postgres-" + major));
+    }
+
+    private static Path first(Stream<Path> servers, int major, String program) {
+        Path server = servers.filter(Files::isExecutable)
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(
                         "this test needs " + program + " of PostgreSQL " + major + "; run .ci/install-tools"));
