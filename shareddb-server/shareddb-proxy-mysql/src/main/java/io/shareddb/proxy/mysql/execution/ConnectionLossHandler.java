@@ -242,7 +242,7 @@ final class ConnectionLossHandler {
 
     /** Handles the leader's report that it could not complete a command. Returns false if the report is final. */
     boolean onInterrupted(ResponseListener response) {
-        if (!continuity.isTraced(response)) {
+        if (!continuity.isTraced(response) && !leavesNoTrace(response)) {
             return false;
         }
         response.backend().endResponse();
@@ -252,6 +252,12 @@ final class ConnectionLossHandler {
 
     private void onBackendLost(Backend backend, boolean engineCrashed) {
         ResponseListener response = active.inFlight();
+        if (response != null && response.backend() == backend && leavesNoTrace(response)) {
+            if (notExecuted(response)) {
+                retry.accept(response.execution());
+            }
+            return;
+        }
         boolean inTransaction = session.state().inTransaction();
         removeBackend(backend);
         if (response == null || response.backend() != backend) {
@@ -264,6 +270,15 @@ final class ConnectionLossHandler {
             abandon(response, inTransaction, engineCrashed);
             backend.close();
         }
+    }
+
+    /** Returns whether a forwarded command counts as never sent once its connection is gone. */
+    private boolean leavesNoTrace(ResponseListener response) {
+        return response.request().statement().isSetTransaction()
+                && !response.backend().route().local()
+                && !response.stream().hasForwarded()
+                && !session.state().inTransaction()
+                && !session.client().isKilled();
     }
 
     private void removeBackend(Backend backend) {
@@ -313,8 +328,8 @@ final class ConnectionLossHandler {
     }
 
     /**
-     * Handles a command that a former leader rejected without executing it. Returns true if the caller must
-     * retry the command.
+     * Handles a command that has had no effect, such as one that a former leader rejected. Returns true if the caller
+     * must retry the command.
      */
     boolean notExecuted(ResponseListener refused) {
         active.endInFlight();

@@ -65,7 +65,9 @@ final class SetRules {
             return Statement.of(Kind.OTHER, Target.LEADER).with(Effect.SETS_GLOBALS);
         }
         if (rest.isEmpty() || rest.get(0).isWord("TRANSACTION")) {
-            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(StateKind.NEXT_TRANSACTION);
+            return Statement.of(Kind.OTHER, Target.LEADER)
+                    .addingPins(StateKind.NEXT_TRANSACTION)
+                    .with(Effect.SETS_NEXT_TRANSACTION);
         }
         boolean changesAccount = rest.get(0).isWord("PASSWORD")
                 || (rest.get(0).isWord("DEFAULT")

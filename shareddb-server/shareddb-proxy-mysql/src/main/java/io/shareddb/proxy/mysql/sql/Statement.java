@@ -67,6 +67,8 @@ public record Statement(
         SETS_ISOLATION,
         /** {@code SET SESSION TRANSACTION READ ONLY} or {@code READ WRITE}. */
         SETS_ACCESS_MODE,
+        /** {@code SET TRANSACTION} without a scope. */
+        SETS_NEXT_TRANSACTION,
         SETS_GLOBALS,
         /** The statement creates, alters or drops an event. */
         CHANGES_EVENTS,
@@ -184,6 +186,11 @@ public record Statement(
                 || has(Effect.SETS_CHARSET)
                 || has(Effect.SETS_ISOLATION)
                 || has(Effect.SETS_ACCESS_MODE);
+    }
+
+    /** Returns whether the text is a single {@code SET TRANSACTION}, which affects nothing but its connection. */
+    public boolean isSetTransaction() {
+        return kind == Kind.MAINTENANCE && has(Effect.SETS_NEXT_TRANSACTION);
     }
 
     /** Returns whether the statement changes rows, and may therefore fire triggers. */

@@ -90,7 +90,8 @@ final class EngineSession extends SimpleChannelInboundHandler<ByteBuf> implement
             new Rule("SELECT BINARY CONVERT\\(CONCAT_WS.*", (session, sql) -> session.sendRow("GLOBAL_ZONE")),
             new Rule("SHOW WARNINGS", (session, sql) -> session.showNoWarnings()),
             new Rule("SELECT 1 FROM \\(SELECT 1\\) t", (session, sql) -> session.sendRow("1")),
-            new Rule("SET SESSION (session_track_|last_insert_id).*|DO .*", (session, sql) -> session.sendOk()));
+            new Rule("SET SESSION (session_track_|last_insert_id).*|DO .*", (session, sql) -> session.sendOk()),
+            new Rule("SET TRANSACTION .*", (session, sql) -> session.sendOk()));
 
     private final Scheduler scheduler;
     private final ScriptedEngine engine;

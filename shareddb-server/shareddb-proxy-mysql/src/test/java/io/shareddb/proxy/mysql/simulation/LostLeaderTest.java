@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the answers that a follower gives its client after the loss of the leader. */
 @SuppressWarnings("NullAway.Init") // Initialized by a JUnit lifecycle method.
 class LostLeaderTest extends SessionFixture {
+    private static final String SET_TRANSACTION = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED";
+
     private ScriptedClient client;
 
     @BeforeEach
@@ -29,6 +31,40 @@ class LostLeaderTest extends SessionFixture {
 
         assertThat(answer).isCompletedWithValue(Answer.UNKNOWN_OUTCOME);
         assertThat(successor.scriptedEngine().executed("INSERT")).isEmpty();
+    }
+
+    @Test
+    void lostSetTransactionRunsAgainOnTheNextLeader() {
+        leader.scriptedEngine().block(SET_TRANSACTION);
+        var answer = start(client, SET_TRANSACTION);
+
+        failOver();
+
+        assertThat(answer).isCompletedWithValue(Answer.OK);
+        assertThat(successor.scriptedEngine().executed(SET_TRANSACTION)).hasSize(1);
+    }
+
+    @Test
+    void setTransactionThatASilentLeaderHoldsRunsOnTheNextOne() {
+        runAll(client, INSERT);
+        leader.isolate(true);
+        var answer = start(client, SET_TRANSACTION);
+
+        elect(successor);
+        advance(Duration.ofSeconds(1));
+
+        assertThat(answer).isCompletedWithValue(Answer.OK);
+        leader.isolate(false);
+    }
+
+    @Test
+    void lostScriptThatBeginsWithSetTransactionHasAnUnknownOutcome() {
+        leader.scriptedEngine().block(SET_TRANSACTION);
+        var answer = start(client, SET_TRANSACTION + "; " + INSERT);
+
+        failOver();
+
+        assertThat(answer).isCompletedWithValue(Answer.UNKNOWN_OUTCOME);
     }
 
     @Test
