@@ -195,7 +195,8 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Transfers leadership to {@link #follower}, and waits until the cluster is healthy. Returns the new leader. A
-     * transaction that is still open after {@code SWITCHOVER_WAIT} is rolled back.
+     * transaction that is still open after {@code SWITCHOVER_WAIT} is rolled back. Clients must not write
+     * continuously, because all nodes must reach the same transaction.
      */
     public TestNode switchover() throws IOException {
         awaitHealthy();

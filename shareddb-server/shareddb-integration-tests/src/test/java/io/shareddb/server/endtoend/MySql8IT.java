@@ -39,7 +39,7 @@ class MySql8IT {
             cluster.awaitHealthy();
             try (RowWriters writers = RowWriters.start(cluster, "mysql8", 1)) {
                 writers.awaitAcknowledged(20, TIMEOUT);
-                cluster.switchover();
+                writers.switchOver(cluster.follower(), TIMEOUT);
                 writers.awaitAcknowledged(20, TIMEOUT);
                 for (TestNode node : cluster.nodes()) {
                     node.stop();

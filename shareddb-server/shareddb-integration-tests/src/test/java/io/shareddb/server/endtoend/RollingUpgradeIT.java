@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +36,6 @@ import org.slf4j.LoggerFactory;
 class RollingUpgradeIT {
     private static final Logger log = LoggerFactory.getLogger(RollingUpgradeIT.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration SWITCHOVER_RETRY_DELAY = Duration.ofSeconds(10); // A busy leader may refuse.
     private static final int ROWS_PER_STEP = 200;
 
     private static Path previousLauncher;
@@ -77,12 +74,12 @@ class RollingUpgradeIT {
 
                 upgrade(cluster, first);
                 writeWithLeader(last, previousLauncher, writers, "old_leads_one_new");
-                switchOver(cluster, first);
+                writers.switchOver(first, TIMEOUT);
                 writeWithLeader(first, currentLauncher, writers, "new_leads_two_old");
 
                 upgrade(cluster, second);
                 writeWithLeader(first, currentLauncher, writers, "new_leads_one_old");
-                switchOver(cluster, last);
+                writers.switchOver(last, TIMEOUT);
                 writeWithLeader(last, previousLauncher, writers, "old_leads_two_new");
 
                 upgrade(cluster, last);
@@ -148,19 +145,6 @@ class RollingUpgradeIT {
         assertThat(node.status().required("id").asText())
                 .as("the node keeps its identity and its Raft log")
                 .isEqualTo(id);
-    }
-
-    /** Unlike {@link TestCluster#switchover}, this method does not wait for writes to pause. */
-    private static void switchOver(TestCluster cluster, TestNode successor) {
-        AtomicLong nextRequestNanos = new AtomicLong(System.nanoTime());
-        Poll.until(() -> successor + " leads; " + cluster.describe(), TIMEOUT, () -> {
-            if (!successor.isLeader() && System.nanoTime() - nextRequestNanos.get() >= 0) {
-                nextRequestNanos.set(System.nanoTime() + SWITCHOVER_RETRY_DELAY.toNanos());
-                cluster.leader().send("POST", "/v1/cluster/switchover", "{\"to\":\"" + successor.name() + "\"}");
-            }
-            return successor.isLeader();
-        });
-        cluster.awaitReady();
     }
 
     /** Commits a schema change and rows while {@code leader} leads with the given build. */

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class RowWriters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration FULL_SPEED_PERIOD = Duration.ofSeconds(1);
+    private static final Duration SWITCHOVER_RETRY_DELAY = Duration.ofSeconds(10); // A busy leader may refuse.
 
     /** The identity of a row. */
     record Row(int writer, int number) {}
@@ -173,6 +175,19 @@ public final class RowWriters implements AutoCloseable {
                     .mapToLong(Acknowledged::acknowledgedNanos)
                     .min();
         }
+    }
+
+    /** Transfers leadership while the clients write. {@link TestCluster#switchover} needs a pause of all writes. */
+    void switchOver(TestNode successor, Duration timeout) {
+        AtomicLong nextRequestNanos = new AtomicLong(System.nanoTime());
+        Poll.until(() -> successor + " leads; " + cluster.describe(), timeout, () -> {
+            if (!successor.isLeader() && System.nanoTime() - nextRequestNanos.get() >= 0) {
+                nextRequestNanos.set(System.nanoTime() + SWITCHOVER_RETRY_DELAY.toNanos());
+                cluster.leader().send("POST", "/v1/cluster/switchover", "{\"to\":\"" + successor.name() + "\"}");
+            }
+            return successor.isLeader();
+        });
+        cluster.awaitReady();
     }
 
     /** Returns the highest latency of the inserts that were acknowledged after {@code sinceNanos}. */
