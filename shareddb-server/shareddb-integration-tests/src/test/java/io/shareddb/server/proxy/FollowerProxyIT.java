@@ -300,6 +300,8 @@ class FollowerProxyIT {
                         .as("the leader's connection has no default database")
                         .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                                 .isEqualTo(1046));
+                assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
+                        .isEqualTo("gone");
             }
             statement.execute("USE test");
             assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('y')"))

@@ -1,5 +1,8 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.command.ClientCommand;
+import java.util.Set;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -59,11 +62,21 @@ final class BackendSelector implements Router.RoutingContext {
                 return Router.EngineRequirement.LEADER;
             }
             // Warnings and counts can outlast a command without tables.
-            return request.statement().needsNoData() && hasLeaderConnection()
+            return request.statement().needsNoData() && hasLeaderConnection() && !writerLacksDatabaseFor(request)
                     ? Router.EngineRequirement.LAST_ENGINE
                     : Router.EngineRequirement.ANY_ENGINE;
         }
         return target == Target.LAST ? Router.EngineRequirement.LAST_ENGINE : Router.EngineRequirement.LEADER;
+    }
+
+    /** Returns whether the request asks for the name of a dropped database, which only the reader may still have. */
+    private boolean writerLacksDatabaseFor(Request request) {
+        Backend writer = session.backends().get(ConnectionRole.WRITER);
+        return writer != null
+                && writer.database().isEmpty()
+                && !session.state().variables().database().isEmpty()
+                && request instanceof ClientCommand command
+                && !command.reads(session, Set.of(StateKind.DATABASE)).isEmpty();
     }
 
     @Override
