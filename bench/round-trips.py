@@ -23,6 +23,7 @@ from harness import HOST, PASSWORD, USER, Cluster, Testbed, current_commit, say
 
 ROUND_TRIP_SECONDS = 0.08
 WARM_UP_RUNS, RUNS = 3, 9
+WARM_UP_CLIENTS, WARM_UP_ROWS = 8, 60  # on each node, and for each client
 READ_INTERVAL_SECONDS = 0.05
 SECOND_FOLLOWER = "Shared DB second follower"
 LOGIN = object()  # As the first step, it gives an operation a new connection.
@@ -123,6 +124,18 @@ def count_trips(log_in, cursor, steps):
         return (time.monotonic() - start) / ROUND_TRIP_SECONDS
 
 
+def warm_up(session, nodes):
+    """Runs the write path until it is no longer interpreted, which would add a large part of a round trip."""
+    def insert_rows(node):
+        with session(node.port) as cursor:
+            for _ in range(WARM_UP_ROWS):
+                cursor.execute(INSERT)
+
+    clients = [node for node in nodes for _ in range(WARM_UP_CLIENTS)]
+    with concurrent.futures.ThreadPoolExecutor(len(clients)) as pool:
+        list(pool.map(insert_rows, clients))
+
+
 def measure_node(log_in, operations):
     """Yields each operation with the round trips of its runs."""
     with log_in() as cursor:
@@ -149,6 +162,7 @@ def measure_family(testbed, network, family, commit):
     if local_session is not session:
         groups.append((local_session, READ_ONLY_OPERATIONS))
     with serving_reads(local_session, cluster.nodes):
+        warm_up(session, cluster.nodes)
         figures = [run.figure(disk.LOCAL, operation, target, "round_trips", trips)
                    for target, node in nodes.items() for log_in, operations in groups
                    for operation, trips in measure_node(functools.partial(log_in, node.port), operations)]
