@@ -1,16 +1,16 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.sql.StateKind;
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import java.util.Set;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.command.Request;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -165,6 +165,10 @@ final class EngineSession extends SimpleChannelInboundHandler<ByteBuf> implement
         return id;
     }
 
+    boolean isReadOnly() {
+        return readOnly;
+    }
+
     long reign() {
         return reign;
     }

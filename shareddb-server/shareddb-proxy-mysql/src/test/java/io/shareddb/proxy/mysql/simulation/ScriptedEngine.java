@@ -132,7 +132,7 @@ final class ScriptedEngine implements BackendConnector.Dialer {
     void changeReign(long newReign) {
         reign = newReign;
         sessions.stream()
-                .filter(session -> session.reign() != 0 && session.reign() != newReign)
+                .filter(session -> !session.isReadOnly() && session.reign() != 0 && session.reign() != newReign)
                 .map(EngineSession::connection)
                 .filter(Connection::isOpen)
                 .forEach(Connection::cut);
