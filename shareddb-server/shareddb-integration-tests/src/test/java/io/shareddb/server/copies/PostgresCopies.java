@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.postgresql.PlainServer;
@@ -11,6 +12,9 @@ import io.shareddb.server.postgresql.PostgresGuides;
 import io.shareddb.server.postgresql.PostgresPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -181,13 +185,27 @@ final class PostgresCopies implements CopyFamily {
         }
     }
 
+    private static boolean hasIcu(TestCluster cluster) throws SQLException {
+        try (Connection connection = cluster.leader().connect("");
+                Statement statement = connection.createStatement()) {
+            return !Engines.column(statement, "SELECT 1 FROM pg_collation WHERE collprovider = 'i' LIMIT 1")
+                    .isEmpty();
+        }
+    }
+
+    /** Replaces the ICU locales, which conda-forge's builds of PostgreSQL 15 lack. */
+    private static String withoutIcu(String script) {
+        return script.replaceAll("LOCALE_PROVIDER icu ICU_LOCALE '\\w+'", "")
+                .replaceAll("[(]provider = icu,[^)]*[)]", "(locale = 'C')");
+    }
+
     private void upgrade(Cell cell, Path directory) throws Exception {
         try (TestCluster cluster = cluster()
                 .nodes(1)
                 .set(Setting.ENGINE_BINARY, PostgresGuides.OLD.toString())
                 .start()) {
             Database database = database(cluster);
-            database.execute(awkwardScript());
+            database.execute(hasIcu(cluster) ? awkwardScript() : withoutIcu(awkwardScript()));
             cluster.leader().execute("GRANT app TO postgres", "CREATE EXTENSION pg_stat_statements");
             cell.begin(database);
             cell.overcome(database, () -> Optional.of(
