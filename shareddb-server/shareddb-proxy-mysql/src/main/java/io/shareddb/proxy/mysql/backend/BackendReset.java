@@ -89,13 +89,13 @@ public final class BackendReset {
     }
 
     /**
-     * Checks that the default database still exists. A remote proxy defers {@code USE} until the next statement, so a
-     * remote backend is checked with a no-op statement.
+     * Checks that the default database still exists. A remote proxy defers {@code USE} until the next statement, and
+     * runs most statements without a database that is gone. It refuses only a statement that asks for its name.
      */
     private static CompletionStage<InternalQuery.Result> checkDatabase(Backend backend) {
         return backend.route().local()
                 ? InternalQuery.use(backend, backend.database())
-                : InternalQuery.run(backend, "DO 0");
+                : InternalQuery.run(backend, "DO DATABASE()");
     }
 
     private CompletionStage<Boolean> setCharset(Backend backend, int collation) {

@@ -378,6 +378,22 @@ class CurrentReadTest extends SessionFixture {
     }
 
     @Test
+    void loginToADroppedDatabaseFailsOnAPooledConnectionToTheLeader() {
+        ScriptedClient earlier = cluster.connect(follower, Contents.ARCHIVE);
+        advance(READ_WAIT);
+        runAll(earlier, INSERT);
+        earlier.close();
+        advance(READ_WAIT);
+        follower.replication().pause();
+        runAll(connect(leader), EngineSession.numbered(Contents.DROP_ARCHIVE, 9));
+
+        var login = cluster.connect(follower, Contents.ARCHIVE).login();
+        advance(READ_WAIT.multipliedBy(2));
+
+        assertThat(login).isCompletedWithValue(Answer.of(EngineSession.UNKNOWN_DATABASE));
+    }
+
+    @Test
     void loginDoesNotWaitForChangedRows() {
         reader(follower);
         follower.applier().pause();
