@@ -98,7 +98,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
     private void watch(Supplier<AdminSession> connection) {
         try (AdminSession session = connection.get()) {
             while (!isClosed()) {
-                if (!isIntact(session)) {
+                if (needsRestore(session)) {
                     restore(session);
                 }
                 pause();
@@ -117,6 +117,21 @@ public final class OperatorAccountGuard implements AutoCloseable {
     private void recordIntactState(AdminSession session) {
         expectedState = describe(session, accounts);
         expectedSample = describe(session, accounts.subList(0, 1));
+    }
+
+    /**
+     * While a dump replaces {@code mysql.user}, MySQL cannot describe an account. The guard then keeps its connection,
+     * which it needs after the dump's {@code FLUSH PRIVILEGES}.
+     */
+    private boolean needsRestore(AdminSession session) {
+        try {
+            return !isIntact(session);
+        } catch (EngineException e) {
+            if (EngineErrors.code(e) == EngineErrors.UNKNOWN_TABLE) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private boolean isIntact(AdminSession session) {
@@ -155,6 +170,8 @@ public final class OperatorAccountGuard implements AutoCloseable {
      * Returns the account's definitions and grants from the engine's memory. A missing account contributes no entries.
      */
     public static List<String> describe(AdminSession session, List<String> accounts) {
+        // Other users of a pooled connection change how MySQL prints a password hash.
+        session.execute("SET sql_quote_show_create=1 /*!80017 , print_identified_with_as_hex=1 */");
         List<String> description = new ArrayList<>();
         for (String name : accounts) {
             for (String clause : List.of("CREATE USER ", "GRANTS FOR ")) {

@@ -284,6 +284,21 @@ class HostileTextIT {
     }
 
     @Test
+    void accountsOfTheNodeLookTheSameOnEveryPooledConnection() {
+        try (AdminSession session = AdminSession.open(access.administration())) {
+            List<String> accounts = List.of(ApiAccount.READ.user() + "@127.0.0.1");
+            session.execute("SET sql_quote_show_create=1 /*!80017 , print_identified_with_as_hex=0 */");
+            List<String> intact = OperatorAccountGuard.describe(session, accounts);
+
+            session.execute("SET sql_quote_show_create=1 /*!80017 , print_identified_with_as_hex=1 */");
+
+            assertThat(OperatorAccountGuard.describe(session, accounts))
+                    .isNotEmpty()
+                    .isEqualTo(intact);
+        }
+    }
+
+    @Test
     void grantsOfClientsLeaveTheAccountsOfTheNodeAlone() throws Exception {
         try (AdminSession session = AdminSession.open(access.administration())) {
             List<String> accounts = List.of(ApiAccount.READ.user() + "@127.0.0.1");
