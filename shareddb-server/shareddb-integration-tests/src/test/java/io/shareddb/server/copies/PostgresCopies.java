@@ -206,7 +206,8 @@ final class PostgresCopies implements CopyFamily {
                 .start()) {
             Database database = database(cluster);
             database.execute(hasIcu(cluster) ? awkwardScript() : withoutIcu(awkwardScript()));
-            cluster.leader().execute("GRANT app TO postgres", "CREATE EXTENSION pg_stat_statements");
+            cluster.leader().execute("GRANT app TO postgres");
+            database.execute("CREATE EXTENSION pg_stat_statements"); // Conda-forge's build demands a superuser.
             cell.begin(database);
             cell.overcome(database, () -> Optional.of(
                             PostgresGuides.upgradeStep("pg_prepared_xacts", cluster.leader(), directory))
