@@ -33,6 +33,10 @@ final class ClusterSimulation {
     private static final int MAX_NODES = 9;
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The time in which a node reacts to the end of a hang, for example with an election. */
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(1);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final long seed;
@@ -48,6 +52,7 @@ final class ClusterSimulation {
     private final int faultIntervalMillis;
     private final boolean changesMembership;
     private boolean recoveryPhase;
+    private int pendingHangs;
     private int lastNodeNumber;
     private int writes;
     private int faults;
@@ -239,6 +244,8 @@ final class ClusterSimulation {
 
     private void hang(ModelNode node) {
         Duration duration = Duration.ofMillis(random.nextInt(15_000));
+        pendingHangs++;
+        time.after(duration.plus(SETTLING_TIME).toNanos(), () -> pendingHangs--);
         switch (random.nextInt(6)) {
             case 0, 1 -> node.hangLog(duration);
             case 2 -> nodes.forEach(each -> each.hangLog(duration));
@@ -385,6 +392,7 @@ final class ClusterSimulation {
             long followingVoters = nodes.stream()
                     .filter(other -> other != leader) // The leader may still be in promotion.
                     .filter(other -> members.isVoter(other.id()) && other.state() == NodeState.FOLLOWING)
+                    .filter(other -> canCatchUp(other, leader))
                     .count();
             // Otherwise a pending change may leave this node as one of two voters.
             boolean noChangePending = leader.log().orElseThrow().members().equals(members);
@@ -397,6 +405,12 @@ final class ClusterSimulation {
                 replaceWithEmptyNode(node);
             }
         });
+    }
+
+    /** A node that has just restarted follows before it learns that the leader lacks the entries that it needs. */
+    private static boolean canCatchUp(ModelNode follower, ModelNode leader) {
+        LogState log = leader.log().orElseThrow();
+        return log.matchIndex().getOrDefault(follower.id(), 0L) >= log.firstIndex() - 1;
     }
 
     private void replaceWithEmptyNode(ModelNode node) {
@@ -450,7 +464,11 @@ final class ClusterSimulation {
             }
             startIfDown(node);
         }
-        return nodes.stream().allMatch(node -> isGone(node) || node.isServing())
+        // A node serves until it has noticed a hang, which may outlast the other faults.
+        return pendingHangs == 0
+                && nodes.stream()
+                        .allMatch(node -> isGone(node)
+                                || (node.isServing() && node.engine().isResponsive()))
                 && leader().filter(ModelNode::isServing).isPresent();
     }
 

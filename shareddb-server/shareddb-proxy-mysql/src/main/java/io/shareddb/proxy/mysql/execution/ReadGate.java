@@ -166,7 +166,8 @@ final class ReadGate {
         if (history.committedSeq() >= seq) {
             return CompletableFuture.completedFuture(true);
         }
-        if (watermark.isFarBehind()) {
+        // The leader has no other node to which it could send the request, and would ask again at once.
+        if (watermark.isFarBehind() && !session.cluster().role().writable()) {
             execution.requireLeader();
             return CompletableFuture.completedFuture(false);
         }

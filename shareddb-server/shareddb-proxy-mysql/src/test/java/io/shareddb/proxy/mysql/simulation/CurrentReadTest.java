@@ -43,6 +43,23 @@ class CurrentReadTest extends SessionFixture {
         advance(MOMENT);
     }
 
+    @Test
+    void leaderWhoseOwnLogLagsWaitsInsteadOfAskingAgainAtOnce() {
+        ScriptedClient writer = connect(leader);
+        leader.lease().withhold();
+        ScriptedClient client = reader(leader);
+        leader.replication().pause();
+        var unused = start(writer, INSERT);
+        int requests = leader.leaderRequests();
+
+        var answer = start(client, READ_U);
+        advance(READ_WAIT.multipliedBy(2));
+
+        assertThat(leader.leaderRequests() - requests).isBetween(2, 4);
+        resume(leader.replication());
+        assertThat(answer).isCompletedWithValue(Answer.rows("", 0));
+    }
+
     // On a follower.
 
     @ParameterizedTest
