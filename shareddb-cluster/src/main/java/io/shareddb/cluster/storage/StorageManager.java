@@ -232,7 +232,7 @@ public final class StorageManager {
         ages.observe(ends, /* complete= */ true, nanoTime.getAsLong());
         long dropIndex = lastIndexToDrop(segments, diskMonitor.isLogDiskLow());
         long releasableSeq = releasableSeq(status);
-        if (dropIndex > 0 && releasableSeq > 0) {
+        if (dropIndex > 0 && releasableSeq > 0 && reachesQuorum()) {
             history.release(releasableSeq, dropIndex);
             long firstIndex = history.segments().stream()
                     .mapToLong(LogSegment::firstIndex)
@@ -240,6 +240,15 @@ public final class StorageManager {
                     .orElse(0);
             log.debug("{} released its Raft log up to index {}: firstIndex={}", nodeName, dropIndex, firstIndex);
         }
+    }
+
+    /**
+     * Returns whether the reachable voters form a quorum. If not, the next commit needs an absent voter, which cannot
+     * catch up without the old entries. Its replacement would need a quorum too.
+     */
+    private boolean reachesQuorum() {
+        List<PeerStatus> others = otherVoters();
+        return 1 + others.stream().filter(PeerStatus::reachable).count() >= quorumSize(others);
     }
 
     /**

@@ -103,6 +103,18 @@ class StorageManagerTest {
     }
 
     @Test
+    void keepsTheLogWhileTheQuorumNeedsAnUnreachableVoter() {
+        peers.add(peer("db2", false, status(NodeState.FOLLOWING, 50, 50)));
+        peers.add(peer("db3", false, status(NodeState.FOLLOWING, 1_000, 1_000)));
+        storage(4, Duration.ofDays(9)).poll();
+        assertThat(history.segments).hasSize(10);
+
+        peers.set(1, peer("db3", true, status(NodeState.FOLLOWING, 1_000, 1_000)));
+        storage(4, Duration.ofDays(9)).poll();
+        assertThat(history.segments).hasSize(4);
+    }
+
+    @Test
     void keepsTheLogWhenOnlyAnotherDiskIsFull() {
         NodeDisk disks = new NodeDisk() {
             @Override
