@@ -1,5 +1,6 @@
 package io.shareddb.cluster.peer;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.shareddb.engine.EngineKind;
@@ -93,7 +94,9 @@ public record NodeStatus(
         /** A test write to the node's disk is overdue, so the leadership must not move there. */
         DISK_SLOW("its disk is slow to answer"),
         /** The certificate for other nodes has expired, so the node depends on the connections that are still open. */
-        CERTIFICATE_EXPIRED("");
+        CERTIFICATE_EXPIRED(""),
+        /** A self-check has found that the data differs from the leader's. */
+        DIFFERS("");
 
         private final String text;
 
@@ -180,7 +183,13 @@ public record NodeStatus(
 
     /** Returns whether reads run locally, or are forwarded only until the leader has confirmed a table. */
     public boolean answersReads() {
-        return readable || conditions.contains(Condition.UNCONFIRMED);
+        return readable || isQuarantined();
+    }
+
+    /** Returns whether the engine follows, but is not used because its data may differ from the leader's. */
+    @JsonIgnore
+    public boolean isQuarantined() {
+        return conditions.contains(Condition.UNCONFIRMED) || conditions.contains(Condition.DIFFERS);
     }
 
     /** Returns a copy of this status with {@code addition}, which may be empty, appended to the reason. */

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.peer;
 
+import java.util.Set;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
@@ -10,6 +11,7 @@ public enum Takeover {
     UNREPLICATED("is not in sync with the leader's log"),
     STALLED("has not finished its current transaction"),
     UNCONFIRMED("awaits the comparison of an altered table"),
+    DIFFERS("has other data than the leader"),
     STARTING("is not following yet"),
     RESEEDING("is reseeding"),
     DRAINED("is drained"),
@@ -43,12 +45,20 @@ public enum Takeover {
                 }
                 yield status.lagSeconds() < LAG_THRESHOLD_SECONDS ? READY : LAGGING;
             }
-            case STALLED -> status.conditions().contains(NodeStatus.Condition.UNCONFIRMED) ? UNCONFIRMED : STALLED;
+            case STALLED -> ofStalled(status.conditions());
             case STARTING -> STARTING;
             case RESEEDING -> RESEEDING;
             case DRAINING -> DRAINED;
             case STOPPED, FAILED -> FAILED;
         };
+    }
+
+    /** Returns the reason why a node with these conditions is stalled. */
+    public static Takeover ofStalled(Set<NodeStatus.Condition> conditions) {
+        if (conditions.contains(NodeStatus.Condition.DIFFERS)) {
+            return DIFFERS;
+        }
+        return conditions.contains(NodeStatus.Condition.UNCONFIRMED) ? UNCONFIRMED : STALLED;
     }
 
     /** Returns the verdict for a follower to which the leader does not replicate, and whose own report is deceptive. */
@@ -58,7 +68,7 @@ public enum Takeover {
 
     /** Returns whether the follower is ready, or normally becomes ready without an administrator. */
     public boolean isWorthAwaiting() {
-        return this != DRAINED && this != FAILED && this != UNREACHABLE;
+        return this != DIFFERS && this != DRAINED && this != FAILED && this != UNREACHABLE;
     }
 
     /** Returns a clause with the given node as its subject. */

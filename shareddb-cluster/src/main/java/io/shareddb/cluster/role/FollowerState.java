@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import java.util.Set;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
@@ -140,7 +141,7 @@ final class FollowerState {
             return Optional.of(Condition.HALTED);
         }
         return isUnconfirmed() && dataState == DataState.VERIFIED && !reseeding.isPending()
-                ? Optional.of(Condition.UNCONFIRMED)
+                ? Optional.of(unconfirmed.differs() ? Condition.DIFFERS : Condition.UNCONFIRMED)
                 : Optional.empty();
     }
 
@@ -180,6 +181,13 @@ final class FollowerState {
                         dependencies.log().state().committedMembers(),
                         dependencies.peers().get())) {
             return false;
+        }
+        if (unconfirmed.differs()) {
+            log.error(
+                    "{} keeps its data although it differed from the former leader's, which no member has any more",
+                    context.selfId());
+            unconfirmed.retainDiffering(Set.of());
+            return true;
         }
         log.error(
                 "{} keeps the rows that it computed in a schema change, because no member has the original ones."
@@ -274,6 +282,10 @@ final class FollowerState {
     }
 
     String stallMessage() {
+        if (unconfirmed.differs() && currentHalt().isEmpty()) {
+            return "the self-check found that this node's data differs from the leader's; see"
+                    + " docs/how-to/check-consistency.md";
+        }
         if (isUnconfirmed() && currentHalt().isEmpty()) {
             return "a schema change up to transaction " + unconfirmed.pending().seq()
                     + " may have computed other rows than on the leader, which must compare them first";
@@ -581,7 +593,8 @@ final class FollowerState {
     boolean resolveHalt(RoleInputs.Snapshot inputs) {
         Halt current = halt.orElseThrow();
         stepDown.ifApplied(inputs, current.seq() + 1, true);
-        if (reseeding.canSpareData(current.seq(), current.crashes())) {
+        // Data that is known to differ may be the only right copy, and the halt may be the result of that difference.
+        if (!unconfirmed.differs() && reseeding.canSpareData(current.seq(), current.crashes())) {
             reseedPast(current);
         } else if (current.isRetryDue(context.nanoTime())) {
             dataState = DataState.UNVERIFIED;

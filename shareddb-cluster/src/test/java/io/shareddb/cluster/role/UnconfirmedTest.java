@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.NodeStatus.Condition;
@@ -85,5 +86,35 @@ class UnconfirmedTest {
         var unused = node.role.reseed("a test");
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("load");
+    }
+
+    @Test
+    void knownDifferenceOutlastsARestartAndAConfirmation() {
+        node.role.unconfirmedTables().addDiffering(Set.of("d.a", "d.b"));
+        node.newRole();
+        node.start();
+        UnconfirmedTables tables = node.role.unconfirmedTables();
+
+        assertThat(tables.confirm(tables.pending())).isFalse();
+        tables.retainDiffering(Set.of("d.b", "d.other"));
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(100));
+        assertThat(node.role.view().readable()).isFalse();
+        assertThat(node.isLeading()).isFalse();
+        assertThat(node.role.condition()).contains(Condition.DIFFERS);
+
+        node.depose(6);
+        tables.retainDiffering(Set.of("d.other"));
+        node.awaitFollowing();
+    }
+
+    @Test
+    void differingNodeLeadsIfNoMemberHasTheFormerLeadersData() {
+        node.role.unconfirmedTables().addDiffering(Set.of("d.a"));
+        node.report("b", NodeState.STALLED, 2, Condition.DIFFERS);
+        node.report("c", NodeState.RESEEDING, 0);
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(10));
+        assertThat(node.isLeading()).isTrue();
     }
 }

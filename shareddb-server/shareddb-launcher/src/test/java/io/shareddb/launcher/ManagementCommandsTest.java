@@ -103,7 +103,8 @@ class ManagementCommandsTest {
                 "secret delete x",
                 "backup delete x",
                 "branch delete x",
-                "cluster check --repair"
+                "cluster check --repair",
+                "cluster check --source node2"
             })
     void destructiveCommandRequiresConfirmation(String command) {
         Outcome outcome = run(command.split(" "));

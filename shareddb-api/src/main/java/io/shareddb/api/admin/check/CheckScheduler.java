@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.check;
 
-import io.shareddb.api.admin.check.SelfCheck.RepairMode;
 import io.shareddb.api.admin.monitor.ClusterEvent;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.OperationRegistry;
@@ -77,22 +76,19 @@ public final class CheckScheduler implements AutoCloseable {
 
     private void startIfDue() {
         CheckSchedule currentSchedule = schedule.get();
-        if (monitor.isLeader()
-                && currentSchedule.interval().filter(this::hasElapsed).isPresent()
-                && mayStart()) {
+        if (!monitor.isLeader()) {
+            check.forgetExamined();
+        } else if (check.hasUnexaminedDifference() && mayStart()) {
+            start("Self-check after a difference", currentSchedule.repair());
+        } else if (currentSchedule.interval().filter(this::hasElapsed).isPresent() && mayStart()) {
             start("Scheduled self-check", currentSchedule.repair());
         }
     }
 
-    /**
-     * Runs the check of recent DDL if it is due, and starts a full check to repair any differences. A repair needs a
-     * node on which all objects are correct, and only a full check can find such a node.
-     */
+    /** Runs the check of recent DDL if it is due. A full check follows any difference. */
     private void checkDdl(DdlCheck ddlCheck) {
-        CheckSchedule currentSchedule = schedule.get();
-        if (ddlCheck.runIfDue(currentSchedule.ddlDelay().filter(delay -> ddlCheck.hasPendingChanges() && mayStart()))
-                && currentSchedule.repair()) {
-            start("Self-check with repair", true);
+        if (ddlCheck.runIfDue(schedule.get().ddlDelay().filter(delay -> ddlCheck.hasPendingChanges() && mayStart()))) {
+            check.forgetExamined();
         }
     }
 
@@ -100,7 +96,7 @@ public final class CheckScheduler implements AutoCloseable {
     private boolean mayStart() {
         return monitor.isLeader()
                 && check.isSupported()
-                && check.preview(false).allowed()
+                && check.preview(new SelfCheck.Plan(false, Optional.empty())).allowed()
                 && !monitor.isRunningOnPeer(SelfCheck.KIND);
     }
 
@@ -108,7 +104,7 @@ public final class CheckScheduler implements AutoCloseable {
         operations.start(
                 new OperationRegistry.OperationRequest(
                         SelfCheck.KIND, title, null, CheckCoordinator.COORDINATOR.name(), Optional.empty(), null),
-                progress -> check.run(repair ? RepairMode.FOLLOWERS : RepairMode.NONE, progress));
+                progress -> check.run(new SelfCheck.Plan(repair, Optional.empty()), progress));
         startedNanos = System.nanoTime();
     }
 
@@ -144,7 +140,7 @@ public final class CheckScheduler implements AutoCloseable {
      *
      * @param interval the time from the end of one check to the start of the next; empty to disable periodic checks
      * @param ddlDelay the time from a schema change to the check of the affected objects; empty to disable these checks
-     * @param repair whether automatic checks repair the differences that they find
+     * @param repair whether a check reseeds outvoted followers, unless its request says otherwise
      */
     public record CheckSchedule(Optional<Duration> interval, Optional<Duration> ddlDelay, boolean repair) {}
 }

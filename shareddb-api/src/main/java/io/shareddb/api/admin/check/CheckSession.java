@@ -97,11 +97,19 @@ final class CheckSession implements AutoCloseable {
         }
     }
 
+    /** Refuses a verdict that does not refer to the current leader. That also protects the leader from one. */
+    void requireFollowerOf(NodeId expected) {
+        if (!expected.equals(service.status().leader())
+                || expected.equals(service.member().id())) {
+            throw new OperationException("the node does not follow " + expected);
+        }
+    }
+
     private boolean isServing() {
         NodeStatus status = service.status();
         return status.state() == NodeState.FOLLOWING
                 || status.state() == NodeState.LEADING
-                || status.conditions().contains(NodeStatus.Condition.UNCONFIRMED);
+                || status.isQuarantined();
     }
 
     void yieldToWaiters() {

@@ -1,5 +1,8 @@
 package io.shareddb.api.admin.check;
 
+import java.util.TreeMap;
+import java.util.Set;
+import java.util.Objects;
 import io.shareddb.engine.check.Fingerprint;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +26,20 @@ record ChecksumVotes(Map<String, Fingerprint> votes) {
 
     boolean isUnanimous() {
         return error().isEmpty() && !differs(vote -> vote);
+    }
+
+    boolean agree(String first, String second) {
+        return Objects.equals(votes.get(first), votes.get(second));
+    }
+
+    /** Returns the votes as if {@code nodes} had the definition of {@code reference}, wherever both have the object. */
+    ChecksumVotes withDefinitionOf(String reference, Set<String> nodes) {
+        Fingerprint model = Objects.requireNonNull(votes.get(reference));
+        Map<String, Fingerprint> result = new TreeMap<>(votes);
+        result.replaceAll((node, vote) -> nodes.contains(node) && vote.exists() && model.exists()
+                ? new Fingerprint(model.definition(), vote.content(), vote.transactional(), vote.error())
+                : vote);
+        return new ChecksumVotes(result);
     }
 
     /** Returns the aspect in which the nodes differ: {@code existence}, {@code definition} or {@code rows}. */

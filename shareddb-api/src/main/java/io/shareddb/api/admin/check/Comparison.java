@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.check;
 
+import java.util.regex.Pattern;
+import java.util.HashSet;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.admin.check.CheckCoordinator.NodeException;
 import io.shareddb.api.admin.check.CheckReport.Difference;
@@ -44,18 +46,23 @@ final class Comparison {
     private static final int MAX_SUSPECTS = 10_000;
     private static final int MAX_LISTED = 100;
     private static final int MAX_ROW_SEARCHES = 10;
+    private static final Pattern SERIES = Pattern.compile("^(\\d+[.]\\d+).*");
 
     private final Function<List<NodeView>, CheckCoordinator> coordinatorFactory;
     private final CheckScope scope;
     private final Progress progress;
     private final String leader;
+    private final String leaderMemberId;
     private final int dataNodeCount;
+    private final Set<String> quarantined = new HashSet<>();
     private final List<NodeView> nodes = new ArrayList<>();
     private final Map<String, Integer> failures = new HashMap<>();
     private final Map<DatabaseObject, ChecksumVotes> suspects = new LinkedHashMap<>();
     private final List<Difference> differences = new ArrayList<>();
     private final List<Skipped> skipped = new ArrayList<>();
-    private boolean sameSeries;
+    private final Map<DatabaseObject, ChecksumVotes> differingVotes = new LinkedHashMap<>();
+    private Map<String, String> versions = Map.of();
+    private boolean quarantines = true;
     private long scanSeq;
     private int tables;
     private long rows;
@@ -82,11 +89,12 @@ final class Comparison {
             }
         }
         dataNodeCount = nodes.size() + skipped.size();
-        leader = nodes.stream()
-                .map(NodeView::id)
-                .filter(node -> node.equals(cluster.leader()))
+        NodeView leading = nodes.stream()
+                .filter(node -> node.id().equals(cluster.leader()))
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(Problem.unavailable("the cluster has no leader")));
+        leader = leading.id();
+        leaderMemberId = leading.memberId();
     }
 
     static List<NodeView> dataNodes(ClusterView cluster) {
@@ -95,9 +103,13 @@ final class Comparison {
                 .toList();
     }
 
-    /** Makes the report name the differing tables without their rows, which takes far fewer scans. */
-    Comparison withoutRowSearch() {
+    /**
+     * Makes the report name the differing tables without their rows, which takes far fewer scans, and leaves all
+     * consequences to the caller.
+     */
+    Comparison onlyReporting() {
         remainingRowSearches = 0;
+        quarantines = false;
         return this;
     }
 
@@ -124,18 +136,17 @@ final class Comparison {
                 List.of());
     }
 
-    /** Returns the nodes that belong to the majority in every difference. */
-    List<NodeView> consistentNodes() {
-        return nodes.stream()
-                .filter(node -> differences.stream()
-                        .allMatch(difference -> difference.majority().contains(node.id())))
-                .toList();
-    }
-
-    /** Returns the compared nodes that are outside the majority in at least one difference. */
-    List<NodeView> divergentNodes() {
-        List<NodeView> consistent = consistentNodes();
-        return nodes.stream().filter(node -> !consistent.contains(node)).toList();
+    /** Returns the complete result of {@link #run}. */
+    Findings findings() {
+        return new Findings(
+                List.copyOf(nodes),
+                leader,
+                dataNodeCount,
+                Map.copyOf(differingVotes),
+                skipped.stream()
+                        .filter(item -> !item.kind().equals("node"))
+                        .map(Skipped::name)
+                        .collect(Collectors.toSet()));
     }
 
     private String summary() {
@@ -144,8 +155,12 @@ final class Comparison {
             return "No difference at transaction " + scanSeq + ": " + formatCount(nodes.size(), "node") + ", "
                     + formatCount(tables, "table") + ", " + formatCount(rows, "row") + "." + skippedNote;
         }
-        return "Differences in " + formatCount(differences.size(), "object") + " on "
-                + divergentNodes().stream().map(NodeView::id).collect(Collectors.joining(", ")) + "." + skippedNote;
+        String outsiders = nodes.stream()
+                .map(NodeView::id)
+                .filter(node -> differences.stream()
+                        .anyMatch(difference -> difference.minority().contains(node)))
+                .collect(Collectors.joining(", "));
+        return "Differences in " + formatCount(differences.size(), "object") + " on " + outsiders + "." + skippedNote;
     }
 
     private static String formatCount(long number, String noun) {
@@ -156,8 +171,7 @@ final class Comparison {
     private void runRound(RoundTask task) throws InterruptedException {
         while (true) {
             try (CheckCoordinator coordinator = coordinatorFactory.apply(nodes)) {
-                Map<String, String> series = coordinator.runOnAll(new Step.Connect(), new TypeReference<>() {});
-                sameSeries = Set.copyOf(series.values()).size() == 1;
+                versions = coordinator.runOnAll(new Step.Connect(), new TypeReference<>() {});
                 task.run(coordinator, coordinator.beginConsistentRead(leader));
                 return;
             } catch (NodeException e) {
@@ -224,8 +238,44 @@ final class Comparison {
                 if (objectVotes.isUnanimous()) {
                     suspects.remove(object);
                 } else if (objectVotes.confirms(earlier) && !changed.contains(object)) {
-                    differences.add(describe(coordinator, seq, object, objectVotes));
+                    recordDifference(coordinator, seq, object, objectVotes);
                     suspects.remove(object);
+                }
+            }
+        }
+    }
+
+    /** Another release may print an equal definition differently, so its definition proves no difference. */
+    private void recordDifference(CheckCoordinator coordinator, long seq, DatabaseObject object, ChecksumVotes all)
+            throws InterruptedException {
+        Set<String> ofOtherReleases = versions.keySet().stream()
+                .filter(node -> !Objects.equals(versions.get(node), versions.get(leader)))
+                .collect(Collectors.toSet());
+        ChecksumVotes votes = all.withDefinitionOf(leader, ofOtherReleases);
+        if (votes.isUnanimous()) {
+            skipped.add(new Skipped(
+                    object.kind(),
+                    object.qualifiedName(),
+                    "engines of different versions print different definitions; check again after the upgrade"));
+            return;
+        }
+        differingVotes.put(object, votes);
+        if (quarantines) {
+            quarantine(coordinator, object, votes);
+        }
+        differences.add(describe(coordinator, seq, object, votes));
+    }
+
+    /** Precedes the search for the rows, so that clients get one answer as early as possible. */
+    private void quarantine(CheckCoordinator coordinator, DatabaseObject object, ChecksumVotes votes)
+            throws InterruptedException {
+        for (NodeView node : nodes) {
+            if (!votes.agree(node.id(), leader) && quarantined.add(node.id())) {
+                try {
+                    Step step = new Step.Quarantine(leaderMemberId, Set.of(object.qualifiedName()));
+                    coordinator.runOn(node.id(), step, new TypeReference<Boolean>() {});
+                } catch (NodeException e) {
+                    log.warn("cannot take {} out of service: {}", e.node(), e.getMessage());
                 }
             }
         }
@@ -268,6 +318,11 @@ final class Comparison {
                 objects.stream().filter(scope::includesRows).toList();
         Map<String, List<Fingerprint>> responses =
                 coordinator.runOnAll(new Step.Fingerprints(objects, withRows), new TypeReference<>() {});
+        boolean sameSeries = versions.values().stream()
+                        .map(version -> SERIES.matcher(version).replaceFirst("$1"))
+                        .distinct()
+                        .count()
+                == 1;
         Map<DatabaseObject, ChecksumVotes> votesByObject = new LinkedHashMap<>();
         for (int i = 0; i < objects.size(); i++) {
             Map<String, Fingerprint> votes = new TreeMap<>();

@@ -106,7 +106,7 @@ final class Confirmation {
                 pending.tables().stream().map(CheckScope::rowsKey).collect(Collectors.toSet()));
         Comparison comparison =
                 check.newComparison(node -> node.leads() || node.id().equals(follower.id()), scope);
-        CheckReport report = check.compareInBackground(comparison.withoutRowSearch());
+        CheckReport report = check.compareInBackground(comparison.onlyReporting());
         if (!report.nodes().contains(follower.id())) {
             return Outcome.UNDECIDED; // The follower has failed, or is still executing the statement.
         }

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.check;
 
+import java.util.concurrent.ConcurrentHashMap;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.cluster.ClusterChanges;
@@ -41,7 +42,6 @@ public final class SelfCheck {
 
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
     private static final String TITLE = "The self-check";
-    private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterMonitor monitor;
     private final ClusterChanges changes;
@@ -52,14 +52,18 @@ public final class SelfCheck {
     private final Supplier<Optional<CheckedEngine>> engine;
     private final BooleanSupplier supported;
     private final CheckLock lock = new CheckLock();
+    private final Set<String> examined = ConcurrentHashMap.newKeySet(); // The nodes of this process's last full check.
 
-    /** The nodes that a check may reseed if they differ from the majority. */
-    public enum RepairMode {
-        NONE,
-        /** Only followers, and only if the leader belongs to the majority. Clients have seen the leader's data. */
-        FOLLOWERS,
-        /** The leader too. Only an administrator can decide that. */
-        ALL
+    /**
+     * The repair that follows a full check.
+     *
+     * @param repair whether to reseed the followers that differ from both the leader and a majority
+     * @param source the node whose data all other nodes get, whichever nodes agree with it
+     */
+    public record Plan(boolean repair, Optional<String> source) {
+        public boolean reseeds() {
+            return repair || source.isPresent();
+        }
     }
 
     /**
@@ -100,44 +104,72 @@ public final class SelfCheck {
      *
      * @throws ProblemException if the engine family has no self-check
      */
-    public Preview preview(boolean repair) {
+    public Preview preview(Plan plan) {
         if (!isSupported()) {
             throw new ProblemException(Problem.notSupported("the self-check"));
         }
         Preview.Builder checks = new Preview.Builder();
-        long healthy = Comparison.dataNodes(monitor.view()).stream()
-                .filter(NodeView::healthy)
-                .count();
+        List<String> usable = Comparison.dataNodes(monitor.view()).stream()
+                .filter(node -> node.healthy() || node.differs())
+                .map(NodeView::id)
+                .toList();
         if (lock.isHeld()) {
             return checks.error("A self-check is already running.").build();
         }
-        if (healthy < 2) {
+        if (usable.size() < 2) {
             return checks.error("A self-check requires at least two healthy nodes with data.")
                     .build();
         }
-        checks.ok(healthy + " nodes will read all their tables. Writes continue.");
-        return (repair ? checks.warn("Nodes that differ from the majority will be reseeded.") : checks).build();
+        if (plan.source().filter(source -> !usable.contains(source)).isPresent()) {
+            return checks.error("The source must be one of " + String.join(", ", usable) + ".")
+                    .build();
+        }
+        checks.ok(usable.size() + " nodes will read all their tables. Writes continue.");
+        if (plan.source().isPresent()) {
+            checks.warn("Nodes that differ from " + plan.source().get() + " will be reseeded, even the leader.");
+        } else if (plan.repair()) {
+            checks.ok("Followers that differ from both the leader and a majority will be reseeded.");
+        }
+        return checks.build();
+    }
+
+    /**
+     * Returns whether a follower is out of service, and no full check of this process has dealt with that. Only a full
+     * check can find a node on which all objects are right, or end a quarantine.
+     */
+    boolean hasUnexaminedDifference() {
+        return monitor.view().nodes().stream().anyMatch(node -> node.differs() && !examined.contains(node.id()));
+    }
+
+    /** Lets {@link #hasUnexaminedDifference} start afresh. */
+    void forgetExamined() {
+        examined.clear();
     }
 
     /**
      * Runs a full check and returns the operation's result. Any user may read that result, so it contains no table
      * names or values.
      */
-    public Map<String, String> run(RepairMode repair, Progress progress) throws Exception {
+    public Map<String, String> run(Plan plan, Progress progress) throws Exception {
         if (!lock.tryAcquire()) {
             throw new ProblemException(Problem.conflict("A self-check is already running."));
         }
         try {
             Optional<PendingDdlChecks.Batch> pendingDdl = pendingDdlChecks().flatMap(PendingDdlChecks::nextBatch);
-            Comparison comparison = new Comparison(
-                    monitor.view(), NodeView::serves, CheckScope.EVERYTHING, this::newCoordinator, progress);
+            ClusterView view = monitor.view();
+            examined.clear();
+            view.nodes().stream().filter(NodeView::isComparable).forEach(node -> examined.add(node.id()));
+            Comparison comparison = newFullComparison(view, progress);
             CheckReport report = comparison.run(clock);
+            Findings findings = comparison.findings();
+            quarantine(findings, findings.leader());
             publish(TITLE, report);
             if (pendingDdl.isPresent() && report.skipped().isEmpty()) {
                 markChecked(pendingDdl.get().seq());
             }
-            if (repair != RepairMode.NONE && !report.differences().isEmpty()) {
-                report = repair(comparison, report, repair, progress);
+            if (plan.reseeds() && !report.differences().isEmpty()) {
+                Repair repair = new Repair(this, monitor, changes, findings, report, progress, clock);
+                report = plan.source().isPresent() ? repair.from(plan.source().get()) : repair.ofOutvotedFollowers();
                 publish(TITLE, report);
             }
             return Map.of("outcome", report.outcome(), "summary", report.summary(), "endedAt", report.endedAt());
@@ -146,6 +178,31 @@ public final class SelfCheck {
             throw e;
         } finally {
             lock.release();
+        }
+    }
+
+    Comparison newFullComparison(ClusterView view, Progress progress) {
+        return new Comparison(view, NodeView::isComparable, CheckScope.EVERYTHING, this::newCoordinator, progress);
+    }
+
+    /** Takes the nodes of a full check out of service if they differ from {@code leader}, and otherwise back in. */
+    void quarantine(Findings findings, String leader) throws InterruptedException {
+        String leaderId = findings.nodes().stream()
+                .filter(node -> node.id().equals(leader))
+                .findAny()
+                .orElseThrow()
+                .memberId();
+        for (NodeView node : findings.nodes()) {
+            Set<String> differing = findings.between(node.id(), leader);
+            try {
+                if (!differing.isEmpty()) {
+                    runOn(node, new Step.Quarantine(leaderId, differing), new TypeReference<Boolean>() {});
+                } else if (node.differs() || !findings.differences().isEmpty()) {
+                    runOn(node, new Step.Acquit(findings.unverified()), new TypeReference<Boolean>() {});
+                }
+            } catch (ProblemException e) {
+                log.warn("cannot tell {} the result of the self-check: {}", node.id(), FailureText.of(e));
+            }
         }
     }
 
@@ -200,74 +257,6 @@ public final class SelfCheck {
 
     private CheckCoordinator newCoordinator(List<NodeView> members) {
         return new CheckCoordinator(members, nodes, participant);
-    }
-
-    private CheckReport repair(Comparison comparison, CheckReport report, RepairMode mode, Progress progress)
-            throws Exception {
-        Optional<NodeView> successor = comparison.consistentNodes().stream()
-                .filter(node -> Boolean.TRUE.equals(node.votes()))
-                .findFirst();
-        if (successor.isEmpty()) {
-            return report.withRepairOutcome(
-                    "different",
-                    "Not repaired: no voter agrees with the majority on every object.",
-                    List.of(),
-                    clock.instant());
-        }
-        progress.cancellable(false);
-        List<String> names =
-                comparison.divergentNodes().stream().map(NodeView::id).toList();
-        if (names.contains(String.valueOf(monitor.view().leader()))) {
-            if (mode == RepairMode.FOLLOWERS) {
-                return report.withRepairOutcome(
-                        "different",
-                        "Not repaired: the leader differs, and all followers may have made the same mistake.",
-                        List.of(),
-                        clock.instant());
-            }
-            changes.switchover(successor.get(), false, progress);
-        }
-        Step step = new Step.Repair(
-                comparison.consistentNodes().stream().map(NodeView::memberId).collect(Collectors.toSet()));
-        for (NodeView node : comparison.divergentNodes()) {
-            progress.phase("Reseeding " + node.id());
-            awaitHealthy(report.nodes());
-            runOn(node, step, new TypeReference<Boolean>() {});
-        }
-        progress.cancellable(true);
-        CheckReport recheck = new Comparison(
-                        awaitHealthy(report.nodes()),
-                        NodeView::serves,
-                        CheckScope.EVERYTHING,
-                        this::newCoordinator,
-                        progress)
-                .run(clock);
-        Set<String> unverified =
-                recheck.skipped().stream().map(CheckReport.Skipped::name).collect(Collectors.toSet());
-        boolean verified = recheck.differences().isEmpty()
-                && recheck.nodes().containsAll(report.nodes())
-                && report.differences().stream().noneMatch(difference -> unverified.contains(difference.name()));
-        return report.withRepairOutcome(
-                verified ? "repaired" : "different",
-                "Reseeded " + String.join(", ", names) + " and checked again. " + recheck.summary(),
-                names,
-                clock.instant());
-    }
-
-    /**
-     * Waits until the named nodes are serving or the timeout expires, and returns the latest view. The wait is needed
-     * because the status of other nodes arrives with a delay.
-     */
-    private ClusterView awaitHealthy(List<String> names) throws InterruptedException {
-        long startNanos = System.nanoTime();
-        while (true) {
-            ClusterView view = monitor.view();
-            if (view.nodes().stream().allMatch(node -> node.serves() || !names.contains(node.id()))
-                    || System.nanoTime() - startNanos > HEALTHY_TIMEOUT.toNanos()) {
-                return view;
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
     }
 
     void publish(String title, CheckReport report) {

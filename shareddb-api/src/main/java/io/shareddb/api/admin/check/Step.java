@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.check;
 
+import io.shareddb.log.NodeId;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
@@ -29,13 +30,15 @@ import java.util.concurrent.TimeoutException;
     @JsonSubTypes.Type(Step.Samples.class),
     @JsonSubTypes.Type(Step.ListUnconfirmed.class),
     @JsonSubTypes.Type(Step.Confirm.class),
+    @JsonSubTypes.Type(Step.Quarantine.class),
+    @JsonSubTypes.Type(Step.Acquit.class),
     @JsonSubTypes.Type(Step.Repair.class)
 })
 sealed interface Step {
     /** Runs this step on the node's worker thread. The result is sent to the coordinator as JSON. */
     Object run(CheckSession session) throws Exception;
 
-    /** Connects to the engine and returns its version series. */
+    /** Connects to the engine and returns its version number. */
     record Connect() implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
@@ -128,6 +131,25 @@ sealed interface Step {
         @Override
         public Object run(CheckSession session) {
             return session.engine().unconfirmedTables().confirm(compared);
+        }
+    }
+
+    /** Takes a follower out of service, because {@code objects} differ from those of the member {@code leader}. */
+    record Quarantine(String leader, Set<String> objects) implements Step {
+        @Override
+        public Object run(CheckSession session) {
+            session.requireFollowerOf(new NodeId(leader));
+            session.engine().unconfirmedTables().addDiffering(objects);
+            return true;
+        }
+    }
+
+    /** Ends a quarantine, unless one of the objects that caused it is {@code unverified}. */
+    record Acquit(Set<String> unverified) implements Step {
+        @Override
+        public Object run(CheckSession session) {
+            session.engine().unconfirmedTables().retainDiffering(unverified);
+            return true;
         }
     }
 

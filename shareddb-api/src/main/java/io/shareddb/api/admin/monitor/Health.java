@@ -134,8 +134,7 @@ public record Health(String level, String sentence, String advice) {
                         + (node.copyPercent() == null
                                 ? ""
                                 : String.format(Locale.ROOT, " (%.0f%%)", node.copyPercent())));
-            case "STALLED" ->
-                remarks.add((node.awaitsConfirmation() ? Takeover.UNCONFIRMED : Takeover.STALLED).describe(node.id()));
+            case "STALLED" -> remarks.add(Takeover.ofStalled(node.conditions()).describe(node.id()));
             case "DRAINING" -> remarks.add(node.id() + " is drained");
             case "STOPPED" -> remarks.add(node.id() + " is stopped");
             case "FAILED" -> remarks.add(node.id() + " has failed");
@@ -190,6 +189,10 @@ public record Health(String level, String sentence, String advice) {
                         && node.lagSeconds() != null
                         && node.lagSeconds() < Takeover.LAG_THRESHOLD_SECONDS)) {
             return "Writes wait until a new leader is elected, which takes a few seconds.";
+        }
+        if (engines.stream().anyMatch(NodeView::differs)) {
+            return "Only the former leader has the data that clients have seen. Start it. If it is lost, see"
+                    + " docs/how-to/check-consistency.md.";
         }
         if (engines.stream().anyMatch(NodeView::awaitsConfirmation)) {
             return "Only the former leader is known to have the rows of a schema change. Start it. If it is lost, see"

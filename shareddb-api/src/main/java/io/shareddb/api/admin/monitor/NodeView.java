@@ -156,7 +156,21 @@ public record NodeView(
 
     /** Returns whether the applier is stalled without having failed. */
     boolean isStillApplying() {
-        return hasState(NodeState.STALLED) && !conditions.contains(Condition.HALTED) && !awaitsConfirmation();
+        return hasState(NodeState.STALLED)
+                && !conditions.contains(Condition.HALTED)
+                && !awaitsConfirmation()
+                && !differs();
+    }
+
+    /** Returns whether the node follows, but a self-check has found that its data differs from the leader's. */
+    public boolean differs() {
+        return reachable() && conditions.contains(Condition.DIFFERS);
+    }
+
+    /** Returns whether a self-check can read the node's data. */
+    @JsonIgnore
+    public boolean isComparable() {
+        return serves() || differs();
     }
 
     /** Returns whether the node follows, but has a table that the leader must compare with its own. */

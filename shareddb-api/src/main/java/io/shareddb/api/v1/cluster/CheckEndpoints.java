@@ -1,10 +1,12 @@
 package io.shareddb.api.v1.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import io.shareddb.api.admin.check.CheckCoordinator;
 import io.shareddb.api.admin.check.CheckParticipant;
 import io.shareddb.api.admin.check.CheckReport;
 import io.shareddb.api.admin.check.SelfCheck;
-import io.shareddb.api.admin.check.SelfCheck.RepairMode;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
@@ -32,9 +34,12 @@ public final class CheckEndpoints implements EndpointGroup {
     private final SelfCheck check;
     private final OperationEndpoints operations;
     private final NodeRequests nodes;
+    private final BooleanSupplier repairsByDefault;
 
-    public CheckEndpoints(SelfCheck check, OperationEndpoints operations, NodeRequests nodes) {
+    public CheckEndpoints(
+            SelfCheck check, OperationEndpoints operations, NodeRequests nodes, BooleanSupplier repairsByDefault) {
         this.check = check;
+        this.repairsByDefault = repairsByDefault;
         this.operations = operations;
         this.nodes = nodes;
     }
@@ -48,15 +53,19 @@ public final class CheckEndpoints implements EndpointGroup {
     }
 
     private Response start(Request request) {
-        boolean repair = request.json().path("repair").asBoolean();
-        String title = repair ? "Self-check with repair" : "Self-check";
+        JsonNode body = request.json();
+        Optional<String> source =
+                body.hasNonNull("source") ? Optional.of(body.get("source").asText()) : Optional.empty();
+        boolean repair = body.hasNonNull("repair")
+                ? body.get("repair").asBoolean()
+                : source.isPresent() || repairsByDefault.getAsBoolean();
+        if (source.isPresent() && !repair) {
+            throw new ProblemException(Problem.badRequest("repair: false (expected: true or absent with a source)"));
+        }
+        SelfCheck.Plan plan = new SelfCheck.Plan(repair, source);
+        String title = source.map(node -> "Self-check with repair from " + node).orElse("Self-check");
         return operations.previewOrStart(
-                request,
-                check.preview(repair),
-                SelfCheck.KIND,
-                title,
-                null,
-                progress -> check.run(repair ? RepairMode.ALL : RepairMode.NONE, progress));
+                request, check.preview(plan), SelfCheck.KIND, title, null, progress -> check.run(plan, progress));
     }
 
     /** Returns the newest report of all reachable nodes. */

@@ -82,7 +82,7 @@ final class UnsupportedFeatures implements AutoCloseable {
         groups = List.of(
                 new BackupEndpoints(backups, operations, EndpointGroup.find(cluster.groups(), "PATCH", "/v1/settings")),
                 new RestoreEndpoints(backups, operations, Set.of()),
-                new CheckEndpoints(check, operations, nodes),
+                new CheckEndpoints(check, operations, nodes, () -> true),
                 new DataEndpoints(NO_SQL, backups::connectionsAt),
                 new HistoryEndpoints(this::noHistory, origins, NO_SQL, Optional.empty(), clock),
                 new ChangeEndpoints(Optional::empty, this::noHistory, () -> false));

@@ -16,11 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The tables for which this node's engine has computed rows that may differ from the leader's. While there are any, the
- * node serves no local reads, provides no copies and does not lead. Thread-safe; changes are durable when they return.
+ * The tables for which this node's engine has computed rows that may differ from the leader's, and the objects in which
+ * a self-check has found that it does differ. While there are any, the node serves no local reads, provides no copies
+ * and does not lead. Thread-safe; changes are durable when they return.
  */
 public final class UnconfirmedTables {
     private static final String DOCUMENT_NAME = "unconfirmed";
+    private static final String DIFFERING_DOCUMENT_NAME = "differing";
     private static final Pending NONE = new Pending(0, Set.of());
 
     /**
@@ -35,9 +37,21 @@ public final class UnconfirmedTables {
         }
     }
 
+    /**
+     * The objects that differ from the leader's. This node may have the only right copy of them.
+     *
+     * @param objects their qualified names
+     */
+    public record Differing(Set<String> objects) {
+        public Differing {
+            objects = Set.copyOf(objects);
+        }
+    }
+
     private final StateStore store;
     private final Runnable onChange;
     private volatile Pending pending; // Written only under this object's lock.
+    private volatile Differing differing; // Written only under this object's lock.
 
     /**
      * Loads the saved state.
@@ -49,10 +63,30 @@ public final class UnconfirmedTables {
         this.onChange = onChange;
         this.pending = store.readRecord(DOCUMENT_NAME, Pending.class, "restore the file")
                 .orElse(NONE);
+        this.differing = store.readRecord(DIFFERING_DOCUMENT_NAME, Differing.class, "restore the file")
+                .orElse(new Differing(Set.of()));
     }
 
     public boolean isEmpty() {
-        return pending.tables().isEmpty();
+        return pending.tables().isEmpty() && !differs();
+    }
+
+    /** Returns whether a self-check has found a difference from the leader that still stands. */
+    public boolean differs() {
+        return !differing.objects().isEmpty();
+    }
+
+    public synchronized void addDiffering(Set<String> objects) {
+        Set<String> all = new HashSet<>(differing.objects());
+        all.addAll(objects);
+        save(new Differing(all));
+    }
+
+    /** Forgets the differences in all objects except {@code unverified}. */
+    public synchronized void retainDiffering(Set<String> unverified) {
+        Set<String> remaining = new HashSet<>(differing.objects());
+        remaining.retainAll(unverified);
+        save(new Differing(remaining));
     }
 
     public Pending pending() {
@@ -71,7 +105,7 @@ public final class UnconfirmedTables {
     /** Confirms all tables, unless a schema change has arrived since {@code compared} was read. */
     public synchronized boolean confirm(Pending compared) {
         if (pending.equals(compared)) {
-            clear();
+            save(NONE);
         }
         return isEmpty();
     }
@@ -79,6 +113,15 @@ public final class UnconfirmedTables {
     /** Forgets all tables, because the engine's data has been replaced. */
     public synchronized void clear() {
         save(NONE);
+        retainDiffering(Set.of());
+    }
+
+    private void save(Differing next) {
+        if (!next.equals(differing)) {
+            store.writeRecord(DIFFERING_DOCUMENT_NAME, next);
+            differing = next;
+            onChange.run();
+        }
     }
 
     private void save(Pending next) {
@@ -112,6 +155,6 @@ public final class UnconfirmedTables {
     private static boolean hasNoBetterCopy(NodeStatus peer, boolean precedes) {
         return (peer.state() == NodeState.RESEEDING && !peer.conditions().contains(Condition.REPLAYING))
                 || (peer.conditions().contains(Condition.HALTED) && !peer.readable())
-                || (peer.conditions().contains(Condition.UNCONFIRMED) && !precedes);
+                || (peer.isQuarantined() && !precedes);
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>That thread reads the log and must therefore never be interrupted. Close the read to stop it.
  */
 public interface ConsistentRead extends AutoCloseable {
-    /** Configures the connections, and returns the engine's series, for example {@code 11.4}. */
+    /** Configures the connections, and returns the engine's version number, for example {@code 11.4.5}. */
     String prepare() throws IOException;
 
     /** Starts the read on the leader, at {@code minSeq} or later. Returns the sequence number that the read sees. */

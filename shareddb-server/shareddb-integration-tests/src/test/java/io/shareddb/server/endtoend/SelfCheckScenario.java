@@ -33,11 +33,14 @@ record SelfCheckScenario(TestCluster cluster) {
             differencesAreShownDownToTheRow(leader);
             writers.stop();
         }
-        automaticRepairSparesTheLeader();
-        JsonNode repaired = check(true);
+        repairSparesBothCopiesIfTheLeaderIsInTheMinority();
+        String source = cluster.follower().name();
+        JsonNode repaired = check("{'source':'" + source + "'}");
         assertThat(repaired.path("outcome").asText()).as("%s", repaired).isEqualTo("repaired");
         assertThat(repaired.path("repaired")).extracting(JsonNode::asText).containsExactly("node" + (leader + 1));
-        assertThat(cluster.leader().index()).isNotEqualTo(leader);
+        assertThat(cluster.leader().name()).isEqualTo(source);
+        assertAllNodesAnswer("SELECT COUNT(*) FROM checked.goods", "6400");
+        followersThatAgreeOnAWrongValueGetTheLeaders();
         Poll.until("the warning is gone", TIMEOUT, () -> !health().contains("self-check"));
         assertThat(api().send("POST", "/v1/check/steps", "{}").status()).isEqualTo(404);
         schemaChangeInARoutineIsChecked();
@@ -71,9 +74,13 @@ record SelfCheckScenario(TestCluster cluster) {
         JsonNode report = check(true);
         assertThat(report.path("summary").asText()).contains("Not repaired");
         assertThat(report.path("repaired")).isEmpty();
+        assertAllNodesAnswer(
+                "SELECT v FROM checked.plain", String.valueOf(cluster.leader().index()));
         for (TestNode node : cluster.nodes()) {
             tamper(node.index(), "UPDATE plain SET v = 0");
         }
+        assertThat(check(false).path("outcome").asText()).isEqualTo("equal");
+        cluster.awaitHealthy(TIMEOUT);
     }
 
     private void differencesAreShownDownToTheRow(int node) throws Exception {
@@ -112,16 +119,39 @@ record SelfCheckScenario(TestCluster cluster) {
         Poll.until("the cluster's health reports the difference", TIMEOUT, () -> health().contains("self-check"));
     }
 
-    private void automaticRepairSparesTheLeader() throws Exception {
-        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':'1s','CHECK_REPAIR':'true'}")
-                        .status())
-                .isEqualTo(200);
-        Poll.until("a scheduled check has run", TIMEOUT, () -> api().get("/v1/check")
-                .text()
-                .contains("Not repaired: the leader differs"));
-        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':null,'CHECK_REPAIR':null}")
-                        .status())
-                .isEqualTo(200);
+    private void repairSparesBothCopiesIfTheLeaderIsInTheMinority() throws Exception {
+        JsonNode report = check(true);
+        assertThat(report.path("summary").asText()).contains("Not repaired", "--source");
+        assertThat(report.path("repaired")).isEmpty();
+        assertAllNodesAnswer("SELECT COUNT(*) FROM checked.goods", "6399");
+        assertThat(api().send("POST", "/v1/check", "{'source':'node9'}").text()).contains("The source must be one of");
+    }
+
+    private void followersThatAgreeOnAWrongValueGetTheLeaders() throws Exception {
+        TestNode leader = cluster.leader();
+        for (TestNode node : cluster.nodes()) {
+            if (node != leader) {
+                tamper(node.index(), "UPDATE goods SET name = 'wrong' WHERE id = 5");
+            }
+        }
+        assertThat(check("{}").path("summary").asText()).contains("Not repaired");
+        assertAllNodesAnswer("SELECT name FROM checked.goods WHERE id = 5", "");
+
+        Launcher.Outcome repair = Launcher.run(leader, "cluster", "check", "--source", leader.name(), "--wait", "--yes");
+        assertThat(repair.exitCode()).as(repair.output()).isEqualTo(ExitCodes.OK);
+        assertThat(repair.output()).contains("name=\"wrong\"");
+        cluster.awaitHealthy(TIMEOUT);
+        assertThat(cluster.leader()).isSameAs(leader);
+        assertAllNodesAnswer("SELECT name FROM checked.goods WHERE id = 5", "");
+    }
+
+    void assertAllNodesAnswer(String query, String expected) throws SQLException {
+        for (TestNode node : cluster.nodes()) {
+            try (Connection connection = node.connect("");
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(statement, query)).as(node.name()).containsExactly(expected);
+            }
+        }
     }
 
     private void scheduleStartsACheck() throws Exception {
@@ -180,8 +210,10 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'1s'}")
                         .status())
                 .isEqualTo(200);
-        Poll.until("the cluster's health reports the difference", TIMEOUT, () -> health().contains("self-check"));
-        JsonNode report = api().get("/v1/check").json();
+        JsonNode report = Poll.value(() -> "a repair follows the check", TIMEOUT, () -> Optional.of(
+                        api().get("/v1/check").json())
+                .filter(last -> last.path("outcome").asText().equals("repaired")
+                        && last.path("differences").toString().contains("checked.a")));
         assertThat(report.path("differences"))
                 .extracting(difference -> difference.path("name").asText())
                 .containsExactly("checked.a", "checked.c");
@@ -236,8 +268,12 @@ record SelfCheckScenario(TestCluster cluster) {
 
     /** Runs a self-check and returns its report. */
     JsonNode check(boolean repair) throws Exception {
+        return check("{'repair':" + repair + "}");
+    }
+
+    JsonNode check(String request) throws Exception {
         awaitAllHealthy();
-        ApiClient.Response started = api().send("POST", "/v1/check", "{'repair':" + repair + "}");
+        ApiClient.Response started = api().send("POST", "/v1/check", request);
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
         JsonNode finished = Poll.value(() -> "the check finishes; " + cluster.describe(), TIMEOUT, () -> Optional.of(

@@ -397,8 +397,11 @@ class SmokeIT {
         SelfCheckScenario scenario = new SelfCheckScenario(cluster);
         scenario.tamper(follower.index(), "INSERT INTO t VALUES (1, 'planted')");
 
-        JsonNode report = scenario.check(true);
+        assertThat(scenario.check(false).path("outcome").asText()).isEqualTo("different");
+        scenario.assertAllNodesAnswer("SELECT COUNT(*) FROM checked.t", "0");
+        JsonNode report = scenario.check("{}");
 
+        assertThat(report.path("differences").toString()).contains("planted");
         assertThat(report.path("outcome").asText()).as("%s", report).isEqualTo("repaired");
         assertThat(report.path("repaired")).extracting(JsonNode::asText).containsExactly(follower.name());
     }

@@ -1,5 +1,6 @@
 package io.shareddb.launcher.admin;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -79,7 +80,8 @@ final class ClusterCommands {
             description = {
                 "Run a self-check, which compares the data of all nodes.",
                 "The self-check does not block writes. With --wait or --last, the exit code is 9 if the"
-                        + " nodes differ or the comparison is incomplete."
+                        + " comparison is incomplete or has found a difference, unless --repair or --source has"
+                        + " removed it."
             },
             exitCodeList = {
                 Help.OK,
@@ -95,28 +97,43 @@ final class ClusterCommands {
 
         @Option(
                 names = "--repair",
-                description = "Reseed the nodes that differ from the majority. In a script, add --yes.")
-        private boolean repair;
+                negatable = true,
+                description = "Reseed the followers that differ from both the leader and a majority. The default is"
+                        + " CHECK_REPAIR. In a script, add --yes to --repair.")
+        private @Nullable Boolean repair;
+
+        @Option(
+                names = "--source",
+                paramLabel = "NODE",
+                description = "Reseed all nodes that differ from this node, even the leader. In a script, add --yes.")
+        private @Nullable String source;
 
         @Option(names = "--last", description = "Show the report of the last self-check instead of starting one.")
         private boolean showLast;
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            if (showLast && repair) {
+            if (showLast && asksForRepair()) {
                 throw new CommandException(
-                        ExitCodes.USAGE, "--last and --repair were both given (expected: only one of them)");
+                        ExitCodes.USAGE, "--last was given with --repair or --source (expected: only one of them)");
             }
             return showLast ? printReport(cluster.call(ApiRequest.get(PATH)), output) : super.run(cluster, output);
         }
 
         @Override
         Change change() {
-            Change change = new Change(ApiRequest.change("POST", PATH, Map.of("repair", repair)), this::successMessage)
-                    .longRunning();
-            return repair
-                    ? change.destructive("This replaces the data of every node that differs from the majority.")
+            Map<String, Object> body = new HashMap<>();
+            Optional.ofNullable(repair).ifPresent(value -> body.put("repair", value));
+            Optional.ofNullable(source).ifPresent(node -> body.put("source", node));
+            Change change = new Change(ApiRequest.change("POST", PATH, body), this::successMessage).longRunning();
+            return asksForRepair()
+                    ? change.destructive("This replaces the data of every node that differs from "
+                            + (source == null ? "both the leader and a majority." : source + "."))
                     : change;
+        }
+
+        private boolean asksForRepair() {
+            return Boolean.TRUE.equals(repair) || source != null;
         }
 
         private String successMessage(JsonNode result) {
@@ -159,7 +176,9 @@ final class ClusterCommands {
                     List.of(
                             Column.of("NOT COMPARED", "/name"),
                             Column.of("REASON", "/reason").formattedWith(JsonNode::asText)));
-            return Set.of("equal", "repaired").contains(report.path("outcome").asText())
+            String outcome = report.path("outcome").asText();
+            // A script that has not asked for a repair must still learn of the difference.
+            return outcome.equals("equal") || (outcome.equals("repaired") && (showLast || asksForRepair()))
                     ? ExitCodes.OK
                     : ExitCodes.CHECK_FAILED;
         }

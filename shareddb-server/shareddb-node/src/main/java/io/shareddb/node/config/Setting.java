@@ -452,8 +452,8 @@ public enum Setting {
             "The time from a schema change to the comparison of the affected objects on all nodes, or off."),
     CHECK_REPAIR(
             Group.SELF_CHECK,
-            "false",
-            "Whether a scheduled self-check reseeds followers that differ from the leader and the majority.",
+            "true",
+            "Whether a self-check reseeds followers that differ from both the leader and a majority.",
             "true",
             "false"),
     DB_APPNAME(

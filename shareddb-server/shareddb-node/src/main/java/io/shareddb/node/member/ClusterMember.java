@@ -888,7 +888,7 @@ public final class ClusterMember implements AutoCloseable {
                     }
                     if (role instanceof NodeRole nodeRole
                             && !nodeRole.unconfirmedTables().isEmpty()) {
-                        throw new EngineException(localId + " cannot provide a copy while a table is unconfirmed");
+                        throw new EngineException(localId + " cannot provide a copy while its data is unconfirmed");
                     }
                     progress.accept(done);
                 }));

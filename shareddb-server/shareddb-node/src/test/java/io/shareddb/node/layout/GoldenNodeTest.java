@@ -63,6 +63,7 @@ class GoldenNodeTest {
             Map.entry("archive", KnownTarget.class),
             Map.entry("check", CheckReport.class),
             Map.entry("cluster", type("cluster.member.LocalNode$ClusterDocument")),
+            Map.entry("differing", UnconfirmedTables.Differing.class),
             Map.entry("members", type("cluster.member.MemberDirectory$Document")),
             Map.entry("node", type("cluster.member.LocalNode$NodeDocument")),
             Map.entry("promoted", type("cluster.recovery.ReplicaPromotion$Document")),
@@ -125,6 +126,7 @@ class GoldenNodeTest {
         assertThat(ReplicaPromotion.resolveKind(store, NodeKind.REPLICA)).isEqualTo(NodeKind.FULL);
         assertThat(new PersistentRoleState(store).reseedReason()).isEqualTo("reseed");
         assertThat(new UnconfirmedTables(store, () -> {}).pending().tables()).containsExactly("tables");
+        assertThat(new UnconfirmedTables(store, () -> {}).differs()).isTrue();
         assertThat(KnownTarget.read(store)).contains("name");
     }
 

@@ -12,7 +12,8 @@ paths:
             schema:
               type: object
               properties:
-                repair: {type: boolean, description: Reseed the nodes that differ from the majority.}
+                repair: {type: boolean, description: Reseed the followers that differ from both the leader and a majority. The default is CHECK_REPAIR.}
+                source: {type: string, description: "Reseed all nodes that differ from this node, even the leader."}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}

@@ -238,7 +238,7 @@ components:
         busy: {type: boolean, description: "Whether the node recovers, copies or rebuilds its data."}
         takeover:
           type: [string, "null"]
-          enum: [ready, lagging, unreplicated, stalled, unconfirmed, starting, reseeding, drained, failed, unreachable, null]
+          enum: [ready, lagging, unreplicated, stalled, unconfirmed, differs, starting, reseeding, drained, failed, unreachable, null]
           description: Whether this voting follower could replace the leader promptly, or the reason why it could not.
         address: {type: string}
         clientAddress: {type: string}

@@ -180,9 +180,16 @@ public final class DefinitionTexts {
                     .forEach(row -> lines.add(row.toString()));
         }
         if (kind.equals("account") && !lines.isEmpty()) {
-            connection.rows("SHOW GRANTS FOR " + Quoting.account(name)).forEach(row -> lines.add(row.toString()));
+            connection
+                    .rows("SHOW GRANTS FOR " + Quoting.account(name))
+                    .forEach(row -> lines.add(withStableQuotes(row.toString())));
         }
         return lines;
+    }
+
+    /** MariaDB changed the quotes in this kind of grant within its series, for example in 10.11.19. */
+    static String withStableQuotes(String grant) {
+        return grant.startsWith("[GRANT PROXY ON ") ? grant.replace('`', '\'') : grant;
     }
 
     /** Returns a text that changes whenever a database, table, view or trigger of a MariaDB engine changes. */

@@ -78,7 +78,7 @@ final class ReadView implements ConsistentRead {
                     + " sql_select_limit=18446744073709551615");
             connection.execute(NamedLock.PERSISTENT_COPY.markSql()); // Outside elections, one scan yields.
         }
-        return queryValue(auxiliaryConnection, "SELECT SUBSTRING_INDEX(VERSION(), '.', 2)");
+        return queryValue(auxiliaryConnection, "SELECT SUBSTRING_INDEX(VERSION(), '-', 1)");
     }
 
     @Override
