@@ -1,7 +1,7 @@
 package io.shareddb.cluster.peer;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.role.NodeState;

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.peer;
 
-import java.util.Set;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
+import java.util.Set;
 
 /** Whether a follower could accept writes promptly if the leader failed now, or the reason why it could not. */
 public enum Takeover {

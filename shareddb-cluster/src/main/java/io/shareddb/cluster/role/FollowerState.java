@@ -1,6 +1,5 @@
 package io.shareddb.cluster.role;
 
-import java.util.Set;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
@@ -29,6 +28,7 @@ import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -489,11 +489,14 @@ final class Switchover {
                 quiescedMillis,
                 (executor.nanoTime() - phaseSinceNanos) / 1_000_000,
                 closedCleanly);
-        if (!closedCleanly && mode == Mode.IF_QUIET && dependencies.engine() instanceof ReplicaSetProcess) {
-            // The log does not carry such an engine's latest writes to the successor.
+        // The log does not carry the latest writes of a replica set's engine to the successor.
+        boolean mayLoseWrites = !closedCleanly && dependencies.engine() instanceof ReplicaSetProcess;
+        if (!mayLoseWrites || mayAbortWork()) {
+            transferToNextSuccessor("no other node can lead now", this::awaitSuccessor);
+        } else if (mode == Mode.IF_QUIET) {
             fail("the other engines did not catch up: this node remains the leader");
         } else {
-            transferToNextSuccessor("no other node can lead now", this::awaitSuccessor);
+            await(Phase.WAITING, "the other engines have caught up");
         }
     }
 

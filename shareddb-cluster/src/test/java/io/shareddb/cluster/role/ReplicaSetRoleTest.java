@@ -222,6 +222,25 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
         assertRefused(role.transferLeadership(Optional.empty(), true), "is not the leader");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void drainAndStopWaitUntilTheOtherEnginesHaveCaughtUp(boolean stops) {
+        lead();
+        engine.othersCatchUp = false;
+        if (stops) {
+            var unused = role.stop(Duration.ofMinutes(10));
+        } else {
+            role.drain(true);
+        }
+        settle();
+        assertThat(log.transfers).isEmpty();
+        assertThat(role.view().writable()).isTrue();
+
+        engine.othersCatchUp = true;
+        executor.advance(Duration.ofMinutes(2));
+        assertThat(log.transfers).startsWith(B);
+    }
+
     @Test
     void engineBecomesThePrimaryAgainAfterAFailedSwitchover() {
         lead();

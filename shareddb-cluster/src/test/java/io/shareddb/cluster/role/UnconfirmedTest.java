@@ -1,6 +1,5 @@
 package io.shareddb.cluster.role;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.NodeStatus.Condition;
@@ -10,6 +9,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the node {@code a} after it has computed the rows of the second transaction itself. */

@@ -107,9 +107,7 @@ final class CheckSession implements AutoCloseable {
 
     private boolean isServing() {
         NodeStatus status = service.status();
-        return status.state() == NodeState.FOLLOWING
-                || status.state() == NodeState.LEADING
-                || status.isQuarantined();
+        return status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING || status.isQuarantined();
     }
 
     void yieldToWaiters() {

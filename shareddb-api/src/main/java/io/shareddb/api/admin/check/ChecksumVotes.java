@@ -1,13 +1,13 @@
 package io.shareddb.api.admin.check;
 
-import java.util.TreeMap;
-import java.util.Set;
-import java.util.Objects;
 import io.shareddb.engine.check.Fingerprint;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**

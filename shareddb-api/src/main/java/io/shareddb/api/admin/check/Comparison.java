@@ -1,7 +1,5 @@
 package io.shareddb.api.admin.check;
 
-import java.util.regex.Pattern;
-import java.util.HashSet;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.admin.check.CheckCoordinator.NodeException;
 import io.shareddb.api.admin.check.CheckReport.Difference;
@@ -19,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;

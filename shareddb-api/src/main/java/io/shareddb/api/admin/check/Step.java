@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.check;
 
-import io.shareddb.log.NodeId;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
@@ -9,6 +8,7 @@ import io.shareddb.engine.check.Checksummer;
 import io.shareddb.engine.check.ConsistentRead;
 import io.shareddb.engine.check.DatabaseObject;
 import io.shareddb.engine.check.Fingerprint;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.shareddb.api.v1.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.function.BooleanSupplier;
-import java.util.Optional;
 import io.shareddb.api.admin.check.CheckCoordinator;
 import io.shareddb.api.admin.check.CheckParticipant;
 import io.shareddb.api.admin.check.CheckReport;
@@ -25,6 +23,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The endpoints for the self-check. Thread-safe. */
 public final class CheckEndpoints implements EndpointGroup {

@@ -48,6 +48,7 @@ final class BinaryJson {
 
     private final StringBuilder out = new StringBuilder();
     private int depth;
+    private boolean hasSqlTypes;
 
     private final long maxLength;
 
@@ -60,15 +61,21 @@ final class BinaryJson {
      * {@code null}.
      */
     static String toText(ByteBuf value) {
+        return read(value).text();
+    }
+
+    static JsonValue read(ByteBuf value) {
         if (!value.isReadable()) {
-            return "null";
+            return new JsonValue("null", false);
         }
         BinaryJson json = new BinaryJson(value.readableBytes());
         json.appendValue(Fields.readInt1(value), value.slice());
-        return json.out.toString();
+        return new JsonValue(json.out.toString(), json.hasSqlTypes);
     }
 
     private void appendValue(int type, ByteBuf data) {
+        // The parser makes an integer unsigned only if it needs more than 32 bits.
+        hasSqlTypes |= type == OPAQUE || type == UINT16 || type == UINT32;
         switch (type) {
             case SMALL_OBJECT -> appendContainer(data, 2, true);
             case LARGE_OBJECT -> appendContainer(data, 4, true);

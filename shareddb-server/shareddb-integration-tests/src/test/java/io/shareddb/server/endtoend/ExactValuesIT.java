@@ -51,6 +51,24 @@ class ExactValuesIT {
         assertThat(db.awaitSeq()).isEqualTo(seq);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE FROM t", "UPDATE t SET doc = '{}'"})
+    void undoKeepsTheTypesInsideAJsonValue(String mistake) throws Exception {
+        String query = "SELECT CONCAT_WS(' ', doc, JSON_TYPE(JSON_EXTRACT(doc, '$.total')),"
+                + " JSON_TYPE(JSON_EXTRACT(doc, '$.at'))) FROM t";
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, doc JSON)",
+                "INSERT INTO t VALUES (1, JSON_OBJECT('total', 12345678901234567.89, 'at',"
+                        + " TIMESTAMP'2026-01-02 03:04:05'))");
+        List<String> before = db.column(query);
+        assertThat(before).singleElement().asString().contains("12345678901234567.89");
+
+        db.execute(mistake);
+        db.undoLast();
+
+        assertThat(db.column(query)).isEqualTo(before);
+    }
+
     @Test
     void undoRestoresBytesThatAreUndefinedInTheirCharacterSet() throws Exception {
         db.execute(

@@ -137,7 +137,8 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(check("{}").path("summary").asText()).contains("Not repaired");
         assertAllNodesAnswer("SELECT name FROM checked.goods WHERE id = 5", "");
 
-        Launcher.Outcome repair = Launcher.run(leader, "cluster", "check", "--source", leader.name(), "--wait", "--yes");
+        Launcher.Outcome repair =
+                Launcher.run(leader, "cluster", "check", "--source", leader.name(), "--wait", "--yes");
         assertThat(repair.exitCode()).as(repair.output()).isEqualTo(ExitCodes.OK);
         assertThat(repair.output()).contains("name=\"wrong\"");
         cluster.awaitHealthy(TIMEOUT);

@@ -3,12 +3,18 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
+import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.capability.Capability;
 import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -16,6 +22,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @OnEmbeddedCluster
 class SplitSessionIT {
     private static final Credentials APP = new Credentials("split", "a password");
+
+    private static final int LOGINS = 10;
 
     private final boolean mySql = EngineUnderTest.isMySql();
     private final List<Connection> connections = new ArrayList<>();
@@ -111,6 +121,62 @@ class SplitSessionIT {
         }
         for (Connection session : admitted) {
             assertThat(run(session, "REPLACE INTO t (id) VALUES (1)")).isEmpty();
+        }
+    }
+
+    @Test
+    void everyLoginHasTheVariablesThatItsFlagsSelect() throws Exception {
+        setGlobal("interactive_timeout", "12345");
+        String query = "SELECT CONCAT(COUNT (*), ' ', @@wait_timeout, ' ', @@sql_mode) FROM " + database + ".t";
+        for (TestNode node : cluster.nodes()) {
+            for (int login = 0; login < LOGINS; login++) {
+                assertThat(queryWithLoginFlags(node.clientPort(), query)).contains("0 12345 ", "IGNORE_SPACE");
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void everyLoginHasTheStatementTimeOfItsAccount() throws Exception {
+        given("ALTER USER split WITH MAX_STATEMENT_TIME 7");
+        for (TestNode node : cluster.nodes()) {
+            for (int login = 0; login < LOGINS; login++) {
+                try (Connection session = TestProxy.connectTo(node.clientPort(), "", APP, "")) {
+                    assertThat(run(session, "SELECT ROUND(@@max_statement_time)"))
+                            .isEqualTo("7");
+                }
+            }
+        }
+    }
+
+    @Test
+    void loginsPerHourCountForTheWholeCluster() throws Exception {
+        given(
+                "ALTER USER split WITH MAX_CONNECTIONS_PER_HOUR "
+                        + 2 * cluster.nodes().size(),
+                "FLUSH USER_RESOURCES");
+        for (int round = 0; round < 2; round++) {
+            for (TestNode node : cluster.nodes()) {
+                TestProxy.connectTo(node.clientPort(), "", APP, "").close();
+            }
+        }
+        for (TestNode node : cluster.nodes()) {
+            assertThatThrownBy(() ->
+                            TestProxy.connectTo(node.clientPort(), "", APP, "").close())
+                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
+                            .isEqualTo(1226));
+        }
+    }
+
+    @Test
+    void locksAreFreeWhenAResetReturns() throws Exception {
+        JdbcConnection session = connect(ProxyEngine.CLIENT, "").unwrap(JdbcConnection.class);
+        try (Connection observer = cluster.leader().connectEngine()) {
+            for (int attempt = 0; attempt < 100; attempt++) {
+                assertThat(run(session, "SELECT GET_LOCK('reset', 30)")).isEqualTo("1");
+                ((NativeSession) session.getSession()).resetSessionState();
+                assertThat(run(observer, "SELECT IS_FREE_LOCK('reset')")).isEqualTo("1");
+            }
         }
     }
 
@@ -253,6 +319,15 @@ class SplitSessionIT {
         Connection connection = TestProxy.connectTo(cluster.follower().clientPort(), database, account, options);
         connections.add(connection);
         return connection;
+    }
+
+    private static String queryWithLoginFlags(int port, String sql) throws IOException {
+        Capabilities flags = Capabilities.NONE.with(Capability.IGNORE_SPACE, Capability.INTERACTIVE);
+        try (RawClient client = RawClient.connect(port, ProxyEngine.CLIENT, null, flags, Map.of())) {
+            return client.query(sql).stream()
+                    .map(packet -> packet.body().toString(StandardCharsets.ISO_8859_1))
+                    .collect(Collectors.joining());
+        }
     }
 
     private void setGlobal(String variable, String value) {

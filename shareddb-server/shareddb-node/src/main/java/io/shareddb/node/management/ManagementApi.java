@@ -260,6 +260,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         closer.register(
                 "self-check",
                 new CheckScheduler(check, () -> node.config().check(), cluster.monitor(), cluster.registry(), clock));
-        return new CheckEndpoints(check, cluster.operations(), nodes, () -> node.config().check().repair());
+        return new CheckEndpoints(
+                check, cluster.operations(), nodes, () -> node.config().check().repair());
     }
 }

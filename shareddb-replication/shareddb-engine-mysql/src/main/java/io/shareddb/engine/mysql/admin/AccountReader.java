@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.admin;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.wire.Bytes;
@@ -29,6 +30,9 @@ public final class AccountReader {
     private static final String GRANTEES =
             "SELECT DISTINCT GRANTEE, HEX(GRANTEE) FROM information_schema.USER_PRIVILEGES";
 
+    private static final List<String> HOURLY_LIMITS =
+            List.of("MAX_QUERIES_PER_HOUR", "MAX_UPDATES_PER_HOUR", "MAX_CONNECTIONS_PER_HOUR");
+
     private AccountReader() {}
 
     /**
@@ -40,7 +44,13 @@ public final class AccountReader {
      * @param passwordHash the password hash that the engine stores, or empty for an empty password
      * @param locked whether logins are disabled, as for a role on MySQL
      */
-    public record Account(String user, String host, String method, Bytes passwordHash, boolean locked) {}
+    public record Account(
+            String user, String host, String method, Bytes passwordHash, boolean locked, AccountLimits limits) {
+        /** Creates an account without resource limits. */
+        public Account(String user, String host, String method, Bytes passwordHash, boolean locked) {
+            this(user, host, method, passwordHash, locked, AccountLimits.NONE);
+        }
+    }
 
     /** Returns the accounts that can match a client named {@code user}: those with that name and the anonymous ones. */
     public static List<Account> find(Connection connection, String user) throws SQLException {
@@ -117,8 +127,13 @@ public final class AccountReader {
         Bytes passwordHash = Bytes.EMPTY;
         boolean identified = false;
         boolean locked = false;
+        AccountLimits limits = AccountLimits.NONE;
         while (tokens.advance() != SqlTokens.Kind.END) {
-            if (tokens.is("IDENTIFIED")) {
+            if (HOURLY_LIMITS.stream().anyMatch(tokens::is)) { // The engines omit a limit that is zero.
+                limits = AccountLimits.HOURLY;
+            } else if (tokens.is("MAX_STATEMENT_TIME") && limits == AccountLimits.NONE) {
+                limits = AccountLimits.STATEMENT_TIME;
+            } else if (tokens.is("IDENTIFIED")) {
                 identified = true;
                 tokens.advance(); // BY, VIA or WITH
                 boolean passwordOnly = tokens.is("BY");
@@ -140,7 +155,7 @@ public final class AccountReader {
             }
             identified &= !tokens.is("REQUIRE");
         }
-        return new Account(user, host, method.isEmpty() ? NativePassword.NAME : method, passwordHash, locked);
+        return new Account(user, host, method.isEmpty() ? NativePassword.NAME : method, passwordHash, locked, limits);
     }
 
     /** Returns whether {@code error} reports an unknown account. */

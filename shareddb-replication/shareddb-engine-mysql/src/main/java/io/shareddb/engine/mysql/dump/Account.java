@@ -71,6 +71,31 @@ public record Account(String user, String host) {
                 || equals(new Account("PUBLIC", ""));
     }
 
+    /**
+     * Returns whether an engine with {@code accounts} finds an account for this definer. It matches the host as it does
+     * for a client.
+     */
+    public boolean isDefinerAmong(List<Account> accounts) {
+        return accounts.stream()
+                .anyMatch(account -> account.equals(this)
+                        || (account.user.equals(user) && !host.isEmpty() && account.matchesHost(host)));
+    }
+
+    private boolean matchesHost(String name) {
+        StringBuilder regex = new StringBuilder();
+        for (char c : host.toCharArray()) {
+            regex.append(
+                    switch (c) {
+                        case '%' -> ".*";
+                        case '_' -> ".";
+                        default -> Pattern.quote(String.valueOf(c));
+                    });
+        }
+        return Pattern.compile(regex.toString(), Pattern.CASE_INSENSITIVE)
+                .matcher(name)
+                .matches();
+    }
+
     public String quoted() {
         return Quoting.identifier(user) + (host.isEmpty() ? "" : "@" + Quoting.identifier(host));
     }

@@ -12,7 +12,9 @@ import io.shareddb.engine.mysql.flavor.InternalSessions;
 import io.shareddb.engine.mysql.hazard.Footprint.Call;
 import io.shareddb.engine.mysql.hazard.Footprint.Change;
 import io.shareddb.engine.mysql.hazard.Footprint.Name;
+import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -221,9 +223,23 @@ final class Definitions implements AutoCloseable {
 
     /** Returns whether appliers compute a stored column of the table again, with a result that depends on the zone. */
     boolean storesLocalTime(Name table) {
+        return recomputes(table, column -> dependsOnZone(column, columnsOf(table)));
+    }
+
+    /** Like {@link #storesLocalTime}, for a result that depends on {@code div_precision_increment}. */
+    boolean storesDivision(Name table) {
+        return recomputes(
+                table,
+                column -> column.isGenerated()
+                        && !column.isPeriod()
+                        && DdlSetting.DIV_PRECISION_INCREMENT.affects(SqlTokens.codeOf(column.generation())));
+    }
+
+    /** A virtual column counts too, because a stored one may use it. */
+    private boolean recomputes(Name table, Predicate<Column> dependsOnSession) {
         List<Column> all = mariaDb ? columnsOf(table) : List.of();
         return all.stream().anyMatch(column -> column.extra().contains("STORED") && !column.isPeriod())
-                && all.stream().anyMatch(column -> dependsOnZone(column, all))
+                && all.stream().anyMatch(dependsOnSession)
                 && session.value("SELECT 0 /*M!110200 + 1 */").equals("1");
     }
 

@@ -23,6 +23,8 @@ public record Footprint(Set<Change> changes, Set<Call> calls, Set<Name> sources,
         SETS_KEY_CHECKS,
         /** The statement assigns {@code time_zone}. */
         SETS_ZONE,
+        /** The statement assigns the session's {@code div_precision_increment}. */
+        SETS_PRECISION,
         /** The statement assigns {@code default_storage_engine} a value other than InnoDB or the default. */
         SETS_ENGINE,
         /** The statement has a {@code CREATE TABLE} that names no engine, and to which the proxy cannot add one. */

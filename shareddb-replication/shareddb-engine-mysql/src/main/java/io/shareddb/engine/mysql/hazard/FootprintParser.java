@@ -186,6 +186,8 @@ public final class FootprintParser {
             traits.add(Trait.SETS_KEY_CHECKS);
         } else if (String.join(".", path).matches("(?i)(session.|local.)?time_zone")) {
             traits.add(Trait.SETS_ZONE);
+        } else if (String.join(".", path).matches("(?i)(session.|local.)?div_precision_increment")) {
+            traits.add(Trait.SETS_PRECISION);
         } else if (ENGINE_VARIABLES.contains(lastPart())
                 && !USUAL_ENGINE
                         .matcher(sql)
@@ -212,7 +214,7 @@ public final class FootprintParser {
         return switch (trait) {
             case FILLS_NEW_TABLE -> false;
             case SETS_KEY_CHECKS -> origin == Origin.PROGRAM;
-            case SETS_ZONE, SETS_ENGINE, TAKES_DEFAULT_ENGINE, PREPARES_WITH_DEFAULT_ENGINE -> true;
+            case SETS_ZONE, SETS_PRECISION, SETS_ENGINE, TAKES_DEFAULT_ENGINE, PREPARES_WITH_DEFAULT_ENGINE -> true;
         };
     }
 

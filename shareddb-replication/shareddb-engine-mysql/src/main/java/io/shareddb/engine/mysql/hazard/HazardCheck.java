@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -46,6 +47,14 @@ public final class HazardCheck {
         /** Like {@link #LOCAL_TIME}, but the zone is unknown before the statement runs. */
         SWITCHED_ZONE("it sets time_zone, but followers compute a stored column of %s in the global time zone;"
                 + " remove that assignment"),
+        /** Like {@link #LOCAL_TIME}, for a division. */
+        SESSION_PRECISION(
+                "followers compute a stored column of %s with the global div_precision_increment, and this session has"
+                        + " another one; send SET div_precision_increment = DEFAULT first",
+                DdlSetting.DIV_PRECISION_INCREMENT.matchesGlobalCondition()),
+        /** Like {@link #SESSION_PRECISION}, but the value is unknown before the statement runs. */
+        SWITCHED_PRECISION("it sets div_precision_increment, but followers compute a stored column of %s with the"
+                + " global value; remove that assignment"),
         /** The binlog does not record the default storage engine. A session with the global one is safe. */
         SESSION_ENGINE(
                 "it may run CREATE TABLE without ENGINE, for which followers would not use this session's"
@@ -131,7 +140,10 @@ public final class HazardCheck {
             Optional<Finding> finding = all.stream()
                     .flatMap(statement -> check.inChanges(statement).or(() -> check.inPrograms(statement)).stream())
                     .findFirst();
-            List<Finding> findings = Stream.of(finding.or(() -> check.inStoredColumns(all)), check.inNewTables(all))
+            List<Finding> findings = Stream.of(
+                            finding.or(() -> check.inStoredTimes(all)),
+                            check.inStoredDivisions(all),
+                            check.inNewTables(all))
                     .flatMap(Optional::stream)
                     .toList();
             return new Result(findings, definitions.isComplete(), definitions.objects());
@@ -168,11 +180,20 @@ public final class HazardCheck {
         return statements.stream().anyMatch(statement -> statement.has(trait));
     }
 
-    private Optional<Finding> inStoredColumns(Set<Footprint> all) {
+    private Optional<Finding> inStoredTimes(Set<Footprint> all) {
         Hazard hazard = anyHas(all, Trait.SETS_ZONE) ? Hazard.SWITCHED_ZONE : Hazard.LOCAL_TIME;
+        return inWrittenTables(all, definitions::storesLocalTime, hazard);
+    }
+
+    private Optional<Finding> inStoredDivisions(Set<Footprint> all) {
+        Hazard hazard = anyHas(all, Trait.SETS_PRECISION) ? Hazard.SWITCHED_PRECISION : Hazard.SESSION_PRECISION;
+        return inWrittenTables(all, definitions::storesDivision, hazard);
+    }
+
+    private Optional<Finding> inWrittenTables(Set<Footprint> all, Predicate<Name> isAffected, Hazard hazard) {
         return all.stream()
                 .flatMap(definitions::changesOf)
-                .filter(change -> change.kind() != Kind.DELETE && definitions.storesLocalTime(change.table()))
+                .filter(change -> change.kind() != Kind.DELETE && isAffected.test(change.table()))
                 .findFirst()
                 .map(change -> new Finding(hazard, change.table()));
     }

@@ -1,16 +1,19 @@
 package io.shareddb.engine.mysql.history;
 
 import io.shareddb.log.history.TransactionRecord;
+import io.shareddb.protocol.binlog.row.JsonValue;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.capability.CharacterSet;
+import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param table the table definition at the time of the change
  * @param foreignKeyChecks whether the session that made the change checked foreign keys
+ * @param needsBinaryJson whether the text of a JSON value before the change lacks the types of its parts
  */
-public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks) {
+public record LosslessRowChange(
+        TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks, boolean needsBinaryJson) {
     /** The value that an {@code ENUM} stores for invalid input. Engines display it like an empty label. */
     public static final Long ENUM_ERROR = 0L;
 
@@ -66,7 +71,8 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
                             table,
                             new RowsEvent.Change(
                                     raw.kind(), decodeValues(table, raw.before()), decodeValues(table, raw.after())),
-                            foreignKeyChecks));
+                            foreignKeyChecks,
+                            hasTypedJson(table, raw.before())));
                 }
             }
 
@@ -78,6 +84,14 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
         return changes;
     }
 
+    private static boolean hasTypedJson(TableMapEvent table, @Nullable List<@Nullable Object> row) {
+        return row != null
+                && IntStream.range(0, row.size())
+                        .anyMatch(i -> table.columns().get(i).type() == ColumnType.JSON
+                                && row.get(i) instanceof Bytes bytes
+                                && JsonValue.read(bytes.toByteBuf()).hasSqlTypes());
+    }
+
     private static @Nullable List<@Nullable Object> decodeValues(
             TableMapEvent table, @Nullable List<@Nullable Object> row) {
         if (row == null) {
@@ -86,7 +100,9 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
         List<@Nullable Object> values = new ArrayList<>(row);
         for (int i = 0; i < values.size(); i++) {
             RowColumn column = table.columns().get(i);
-            if (column.hasCharacters() && values.get(i) instanceof Bytes bytes) {
+            if (column.type() == ColumnType.JSON && values.get(i) instanceof Bytes bytes) {
+                values.set(i, JsonValue.read(bytes.toByteBuf()).text());
+            } else if (column.hasCharacters() && values.get(i) instanceof Bytes bytes) {
                 values.set(i, new Text(bytes, column.collation()));
             } else if (column.type() == ColumnType.ENUM) {
                 values.set(i, labelOf(column, values.get(i)));
@@ -96,10 +112,13 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
     }
 
     /**
-     * Returns a copy of the column whose strings are decoded as bytes, and whose {@code ENUM} labels are decoded as
+     * Returns a copy of the column whose strings and JSON values are decoded as bytes, and whose {@code ENUM} labels are decoded as
      * numbers.
      */
     private static RowColumn rawColumn(RowColumn column) {
+        if (column.type() == ColumnType.JSON) {
+            return new RowColumn(column.name(), ColumnType.BLOB, column.meta(), false, Collation.BINARY, List.of());
+        }
         return column.type() == ColumnType.ENUM
                 ? new RowColumn(
                         column.name(), column.type(), column.meta(), column.unsigned(), column.collation(), List.of())

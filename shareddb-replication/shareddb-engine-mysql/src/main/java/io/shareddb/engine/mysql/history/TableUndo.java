@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Undoes row changes in one table, within the caller's transaction. Not thread-safe.
  *
  * <p>Triggers must not fire, because their effects are already among the changes to undo. A table with triggers is
- * therefore written with {@code BINLOG} statements. Other tables are written with plain SQL, which needs no additional
- * privilege.
+ * therefore written with {@code BINLOG} statements. So are JSON values that their text does not reproduce. Other tables
+ * are written with plain SQL, which needs no additional privilege.
  */
 final class TableUndo {
     private static final int MAX_DISPLAYED_LENGTH = 1000;
@@ -60,6 +60,7 @@ final class TableUndo {
     private final List<Integer> visibleColumns; // Contains the writable and the generated columns.
 
     private final CurrentTable current;
+    private final boolean writesEvents;
     private final Function<String, RefusedException> cannotUndo;
     // The net number of rows that the plan adds (positive) or removes (negative), by row identity.
     private final Map<List<@Nullable Object>, Integer> plannedRowCounts = new HashMap<>();
@@ -68,8 +69,10 @@ final class TableUndo {
             Connection connection,
             TableMapEvent table,
             CurrentTable current,
+            boolean writesEvents,
             Function<String, RefusedException> cannotUndo) {
         this.current = current;
+        this.writesEvents = writesEvents;
         this.cannotUndo = cannotUndo;
         this.connection = connection;
         this.table = table;
@@ -91,12 +94,14 @@ final class TableUndo {
     /**
      * Opens a table after verifying that its current definition allows an undo.
      *
+     * @param needsBinaryJson whether that applies to one of the table's {@link LosslessRowChange changes}
      * @param cannotUndo creates the exception for a table whose changes cannot be undone
      */
     static TableUndo open(
             Connection connection,
             TableMapEvent table,
             CurrentTable current,
+            boolean needsBinaryJson,
             Function<String, RefusedException> cannotUndo)
             throws SQLException {
         if (table.columns().stream().anyMatch(column -> column.name().isEmpty())) {
@@ -106,7 +111,8 @@ final class TableUndo {
                 .map(RowColumn::name)
                 .filter(column -> !isHidden(column, current))
                 .toList();
-        boolean sameColumns = current.hasTriggers()
+        boolean writesEvents = current.hasTriggers() || needsBinaryJson;
+        boolean sameColumns = writesEvents
                 ? loggedColumns.equals(current.columns())
                 : Set.copyOf(loggedColumns).equals(Set.copyOf(current.columns()));
         if (current.table().isVersioned()) {
@@ -126,7 +132,7 @@ final class TableUndo {
         if (!current.transactional()) {
             requireSamePrecision(table, current, cannotUndo);
         }
-        return new TableUndo(connection, table, current, cannotUndo);
+        return new TableUndo(connection, table, current, writesEvents, cannotUndo);
     }
 
     /**
@@ -151,6 +157,11 @@ final class TableUndo {
 
     CurrentTable current() {
         return current;
+    }
+
+    /** Returns whether the rows are written with {@code BINLOG} statements. */
+    boolean writesEvents() {
+        return writesEvents;
     }
 
     /**
@@ -198,7 +209,7 @@ final class TableUndo {
             throw cannotUndo.apply(table.name() + " is non-transactional and has generated columns");
         }
         for (int column : writableColumns) {
-            if (!current.hasTriggers() && isEnumError(column, row)) {
+            if (!writesEvents && isEnumError(column, row)) {
                 throw cannotUndo.apply(
                         table.name() + " " + formatKey(row) + " had the ENUM error value 0 in the column "
                                 + table.columns().get(column).name() + ", which strict mode cannot write");
@@ -245,7 +256,7 @@ final class TableUndo {
     /**
      * Undoes one change.
      *
-     * @param logged supplies the same change in its binlog form; called only if the table has triggers
+     * @param logged supplies the same change in its binlog form; called only if {@link #writesEvents}
      * @param force whether to write the row even if a later transaction changed it
      * @param conflictFree true if neither {@link #plan} nor an earlier step found a conflict
      * @return the differences between the current row and its state after the change; empty if there are none
@@ -258,7 +269,7 @@ final class TableUndo {
         List<@Nullable Object> targetRow = Objects.requireNonNull(after == null ? before : after);
         // The differences of the current row, or empty if that row does not exist.
         Optional<List<Conflict>> currentRow;
-        if (conflictFree && current.transactional() && !current.hasTriggers()) {
+        if (conflictFree && current.transactional() && !writesEvents) {
             currentRow = after == null ? Optional.empty() : Optional.of(List.of());
         } else {
             currentRow = after == null && table.key().isEmpty() ? Optional.empty() : compare(targetRow, 0);
@@ -279,7 +290,7 @@ final class TableUndo {
         if (cannotLocate || (!conflicts.isEmpty() && !force)) {
             return conflicts;
         }
-        if (current.hasTriggers()) {
+        if (writesEvents) {
             replay(logged.get(), currentRow.isPresent(), lossless.foreignKeyChecks());
             verify(before);
             return conflicts;

@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionUndo {
     private static final int MAX_ROWS = 100_000;
     private static final int MAX_BYTES = 16 << 20;
-    private static final int MAX_ROWS_WITH_TRIGGERS = 20_000;
-    private static final int MAX_BYTES_WITH_TRIGGERS = 4 << 20;
+    private static final int MAX_ROWS_AS_EVENTS = 20_000;
+    private static final int MAX_BYTES_AS_EVENTS = 4 << 20;
     private static final int MAX_CONFLICTS = 100;
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "shareddb");
     private static final String PARTIAL_UNDO_ADVICE = "To undo only the logged rows, set the conflict action to keep.";
@@ -48,6 +49,7 @@ public final class TransactionUndo {
     private final TransactionRecord transaction;
     private final OnConflict onConflict;
     private final Map<Long, TableUndo> tables = new HashMap<>();
+    private final Set<Long> tablesWithBinaryJson = new HashSet<>();
     private final Map<String, TableCounts> counts = new LinkedHashMap<>();
     private final List<Conflict> conflicts = new ArrayList<>();
     private List<LosslessRowChange> changes = List.of();
@@ -257,21 +259,24 @@ public final class TransactionUndo {
     }
 
     /**
-     * Reads the table definitions. Returns the rows in their binlog form if any table has triggers, or else an empty
+     * Reads the table definitions. Returns the rows in their binlog form if any table is written in that form, or else an empty
      * list.
      */
     private List<LoggedRow> prepare() throws SQLException {
         catalog.setAutoCommit(false); // Inside a transaction, the queries run on the leader.
-        boolean hasTriggers = false;
+        changes.stream()
+                .filter(LosslessRowChange::needsBinaryJson)
+                .forEach(change -> tablesWithBinaryJson.add(change.table().tableId()));
+        boolean writesEvents = false;
         for (LosslessRowChange change : changes) {
-            hasTriggers |= table(change.table()).current().hasTriggers();
+            writesEvents |= table(change.table()).writesEvents();
         }
-        if (!hasTriggers) {
+        if (!writesEvents) {
             return List.of();
         }
-        if (changes.size() > MAX_ROWS_WITH_TRIGGERS || transaction.eventBytes() > MAX_BYTES_WITH_TRIGGERS) {
-            throw cannotUndo("the transaction is too large for tables with triggers (expected: at most "
-                    + MAX_ROWS_WITH_TRIGGERS + " rows and " + (MAX_BYTES_WITH_TRIGGERS >> 20) + " MB)");
+        if (changes.size() > MAX_ROWS_AS_EVENTS || transaction.eventBytes() > MAX_BYTES_AS_EVENTS) {
+            throw cannotUndo("the transaction is too large for tables with triggers or typed JSON (expected: at most "
+                    + MAX_ROWS_AS_EVENTS + " rows and " + (MAX_BYTES_AS_EVENTS >> 20) + " MB)");
         }
         List<LoggedRow> rows = LoggedRow.readAll(transaction);
         for (String sql : rows.get(0).setupStatements(formatDescription)) {
@@ -300,7 +305,12 @@ public final class TransactionUndo {
     private TableUndo table(TableMapEvent map) throws SQLException {
         TableUndo cached = tables.get(map.tableId());
         if (cached == null) {
-            cached = TableUndo.open(session.connection(), map, CurrentTable.read(catalog, map), this::cannotUndo);
+            cached = TableUndo.open(
+                    session.connection(),
+                    map,
+                    CurrentTable.read(catalog, map),
+                    tablesWithBinaryJson.contains(map.tableId()),
+                    this::cannotUndo);
             tables.put(map.tableId(), cached);
         }
         return cached;

@@ -73,24 +73,20 @@ final class AccountCopy {
         List<Account> administrators = list(source, "mysql.user WHERE grant_priv = 'Y' AND create_user_priv = 'Y'");
         for (SchemaObject object : schema.objects()) {
             Account.definerOf(object.sql())
-                    .filter(definer -> exists(definer, all)
-                            && exists(definer, future)
-                            && !exists(definer, accounts)
-                            && !exists(definer, administrators))
+                    .filter(definer -> definer.isDefinerAmong(all)
+                            && definer.isDefinerAmong(future)
+                            && !definer.isDefinerAmong(accounts)
+                            && !definer.isDefinerAmong(administrators))
                     .ifPresent(
                             definer -> found.add("the " + object.label() + " would get the rights of the cluster's own "
                                     + definer.quoted() + "; change the definer"));
             Account.definerOf(object.sql())
-                    .filter(definer -> exists(definer, all) != exists(definer, future))
+                    .filter(definer -> definer.isDefinerAmong(all) != definer.isDefinerAmong(future))
                     .ifPresent(definer ->
                             found.add("only one server would have " + definer.quoted() + ", the definer of the "
                                     + object.label() + "; create that account, or change the definer"));
         }
         return found;
-    }
-
-    private static boolean exists(Account definer, List<Account> accounts) {
-        return accounts.contains(definer) || accounts.contains(new Account(definer.user(), "%"));
     }
 
     private void flag(String condition, String problem) throws IOException {

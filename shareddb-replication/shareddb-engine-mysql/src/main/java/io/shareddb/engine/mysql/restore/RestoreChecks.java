@@ -49,7 +49,11 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 .objects(Kind.TABLE)
                 .forEach(table -> liveKeys.put(table, table.definition().foreignKeys()));
         for (SchemaObject object : created) {
-            checks.checkDefinition(object, accounts, policy);
+            // A trigger is also recreated unchanged around its rows, which shows only after writes have paused.
+            if (diff.live().find(object).filter(object::hasSameDdl).isEmpty()) {
+                checks.checkDefiner(object, accounts);
+            }
+            checks.checkStatements(object, policy);
             if (object.kind() == Kind.TRIGGER) {
                 checks.checkTrigger(object, diff);
             } else if (object.kind() == Kind.TABLE) {
@@ -86,11 +90,14 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
         }
     }
 
-    private void checkDefinition(SchemaObject object, List<Account> accounts, StatementPolicy policy) {
+    private void checkDefiner(SchemaObject object, List<Account> accounts) {
         Account.definerOf(object.sql())
-                .filter(definer -> object.kind() != Kind.TABLE && !accounts.contains(definer))
+                .filter(definer -> object.kind() != Kind.TABLE && !definer.isDefinerAmong(accounts))
                 .ifPresent(definer -> obstacles.add("The definer " + definer.quoted()
                         + " does not exist. Create that account with its privileges first."));
+    }
+
+    private void checkStatements(SchemaObject object, StatementPolicy policy) {
         policy.findRefusal(object.sql(), !object.settings().contains("NO_BACKSLASH_ESCAPES"))
                 .ifPresent(refusal -> obstacles.add(
                         "The " + object.label() + " uses " + refusal.statement() + ": " + refusal.reason() + "."));

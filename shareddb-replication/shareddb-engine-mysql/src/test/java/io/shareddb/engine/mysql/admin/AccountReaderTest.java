@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.mysql.admin.AccountReader.Account;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.wire.Bytes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -44,5 +45,14 @@ class AccountReaderTest {
                 .isEqualTo(account("caching_sha2_password", "$A$", false));
         assertThat(parse(" IDENTIFIED WITH 'caching_sha2_password'" + clauses))
                 .isEqualTo(account("caching_sha2_password", "", false));
+    }
+
+    @Test
+    void findsTheMostDemandingResourceLimit() {
+        assertThat(parse(" WITH MAX_USER_CONNECTIONS 3").limits()).isEqualTo(AccountLimits.NONE);
+        assertThat(parse(" WITH MAX_STATEMENT_TIME 0.500000").limits()).isEqualTo(AccountLimits.STATEMENT_TIME);
+        assertThat(parse(" IDENTIFIED BY PASSWORD '" + HASH + "' WITH MAX_UPDATES_PER_HOUR 5 MAX_STATEMENT_TIME 1")
+                        .limits())
+                .isEqualTo(AccountLimits.HOURLY);
     }
 }

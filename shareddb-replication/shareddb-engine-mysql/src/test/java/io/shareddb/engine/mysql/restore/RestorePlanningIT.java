@@ -155,6 +155,16 @@ class RestorePlanningIT {
     }
 
     @Test
+    void definerMayMatchAnAccountByItsHostPattern() {
+        List<Account> accounts = List.of(new Account("root", "%"), new Account("app", "10.0._.%"));
+
+        assertThat(new Account("root", "localhost").isDefinerAmong(accounts)).isTrue();
+        assertThat(new Account("app", "10.0.1.7").isDefinerAmong(accounts)).isTrue();
+        assertThat(new Account("app", "localhost").isDefinerAmong(accounts)).isFalse();
+        assertThat(new Account("root", "").isDefinerAmong(accounts)).isFalse();
+    }
+
+    @Test
     void abortedRestoreKeepsTheTableThatAClientCreatedInARestoredDatabase() throws Exception {
         RestoreDiff diff = diffAfterDroppingADatabaseWithASequence();
 

@@ -410,7 +410,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                             + " caching_sha2_password)")));
         }
         Account account =
-                new Account(user, Optional.of(stored.identity()), stored.host().isLocal());
+                new Account(user, Optional.of(stored.identity()), stored.host().isLocal(), stored.limits());
         Optional<Credential> credential = Optional.ofNullable(passwordCache.getIfPresent(stored))
                 .<Credential>map(password -> new Credential.PlainPassword(password.text()))
                 .or(stored::credential);

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.accounts;
 
 import io.shareddb.engine.mysql.admin.AccountReader;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.auth.NativePassword;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * @param method the authentication plugin
  * @param passwordHash the stored password hash; empty for the empty password
  */
-record StoredAccount(HostPattern host, String user, String method, Bytes passwordHash) {
+record StoredAccount(HostPattern host, String user, String method, Bytes passwordHash, AccountLimits limits) {
     /** The engines' sort order. A client gets the first account that matches. */
     static final Comparator<StoredAccount> ORDER = Comparator.<StoredAccount>comparingInt(
                     account -> -account.host().specificity())
@@ -25,7 +26,11 @@ record StoredAccount(HostPattern host, String user, String method, Bytes passwor
 
     static StoredAccount of(AccountReader.Account account) {
         return new StoredAccount(
-                new HostPattern(account.host()), account.user(), account.method(), account.passwordHash());
+                new HostPattern(account.host()),
+                account.user(),
+                account.method(),
+                account.passwordHash(),
+                account.limits());
     }
 
     /** Returns the account name in the format of {@code CURRENT_USER()}. */

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.auth;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.auth.LoginSecret;
 import java.net.InetAddress;
@@ -73,8 +74,14 @@ public interface Accounts {
      * @param identity the engine's {@code user@host} name, which the engine grants only to clients from that host;
      *     empty for the cluster's own account, which nodes use from any address
      * @param local whether the account is limited to clients on the engine's machine
+     * @param limits the limits that the engine enforces only on a connection that has not been reset
      */
-    record Account(String user, Optional<String> identity, boolean local) {}
+    record Account(String user, Optional<String> identity, boolean local, AccountLimits limits) {
+        /** Creates an account without resource limits. */
+        public Account(String user, Optional<String> identity, boolean local) {
+            this(user, identity, local, AccountLimits.NONE);
+        }
+    }
 
     /**
      * An account together with the data to authenticate it.

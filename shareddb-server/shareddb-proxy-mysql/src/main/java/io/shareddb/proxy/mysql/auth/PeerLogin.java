@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.auth;
 
 import io.netty.util.NetUtil;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.wire.Bytes;
 import java.net.InetAddress;
@@ -23,6 +24,9 @@ public final class PeerLogin {
 
     /** The connection attribute that is present if the account is limited to the engine's machine. */
     private static final String LOCAL_ATTRIBUTE = "shareddb_account_local";
+
+    /** The connection attribute with the name of the account's {@link AccountLimits}, if it has any. */
+    private static final String LIMITS_ATTRIBUTE = "shareddb_account_limits";
 
     /** The connection attribute with the account's secret in Base64: {@code int<1>} kind | password or native key. */
     private static final String SECRET_ATTRIBUTE = "shareddb_account_secret";
@@ -71,6 +75,9 @@ public final class PeerLogin {
         if (account.local()) {
             result.put(LOCAL_ATTRIBUTE, "1");
         }
+        if (account.limits() != AccountLimits.NONE) {
+            result.put(LIMITS_ATTRIBUTE, account.limits().name());
+        }
         if (principal.encrypted()) {
             result.put(TLS_ATTRIBUTE, "1");
         }
@@ -102,7 +109,10 @@ public final class PeerLogin {
             return Optional.empty();
         }
         Accounts.Account account = new Accounts.Account(
-                name, Optional.ofNullable(attributes.get(IDENTITY_ATTRIBUTE)), attributes.containsKey(LOCAL_ATTRIBUTE));
+                name,
+                Optional.ofNullable(attributes.get(IDENTITY_ATTRIBUTE)),
+                attributes.containsKey(LOCAL_ATTRIBUTE),
+                AccountLimits.valueOf(attributes.getOrDefault(LIMITS_ATTRIBUTE, AccountLimits.NONE.name())));
         return Optional.of(
                 new SessionLogin.Principal(account, decode(secret), address, attributes.containsKey(TLS_ATTRIBUTE)));
     }

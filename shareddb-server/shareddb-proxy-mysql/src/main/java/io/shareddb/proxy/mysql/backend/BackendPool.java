@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.backend;
 
 import io.netty.channel.EventLoop;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -181,6 +182,7 @@ public final class BackendPool implements Backend.Owner {
         boolean withinMaxAge = System.nanoTime() - backend.openedNanos() < MAX_AGE.toNanos();
         if (origin == null
                 || !hasCurrentLogin(backend)
+                || origin.login().principal().account().limits() != AccountLimits.NONE // A reset would drop them.
                 || !backend.isIdle()
                 || !withinMaxAge
                 || idleCount.get() >= MAX_IDLE) {

@@ -2,9 +2,13 @@ package io.shareddb.proxy.mysql.backend;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,10 +41,26 @@ public final class BackendReset {
         if (losesCharset(login)) {
             usable = ifUsable(usable, () -> setCharset(backend, login.collation()));
         }
+        List<String> fromFlags = assignmentsOfLoginFlags(login.capabilities());
+        if (backend.route().local() && !fromFlags.isEmpty()) {
+            usable = ifUsable(usable, () -> execute(backend, "SET SESSION " + String.join(", ", fromFlags)));
+        }
         if (!backend.database().isEmpty()) {
             usable = ifUsable(usable, () -> closeOnError(backend, checkDatabase(backend)));
         }
         return usable;
+    }
+
+    /** Returns the assignments that an engine derives from the client's flags at a login, but not at a reset. */
+    private static List<String> assignmentsOfLoginFlags(Capabilities flags) {
+        List<String> assignments = new ArrayList<>();
+        if (flags.has(Capability.IGNORE_SPACE)) {
+            assignments.add("sql_mode = CONCAT_WS(',', NULLIF(@@SESSION.sql_mode, ''), 'IGNORE_SPACE')");
+        }
+        if (flags.has(Capability.INTERACTIVE)) {
+            assignments.add("wait_timeout = @@SESSION.interactive_timeout");
+        }
+        return assignments;
     }
 
     /**

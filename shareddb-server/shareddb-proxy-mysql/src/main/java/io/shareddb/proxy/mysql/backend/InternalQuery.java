@@ -155,7 +155,7 @@ public final class InternalQuery implements ResponseStream.Listener {
     }
 
     /** Sends {@code COM_RESET_CONNECTION} to {@code backend}, which must be idle. */
-    static CompletionStage<Result> reset(Backend backend) {
+    public static CompletionStage<Result> reset(Backend backend) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.RESET_CONNECTION, EMPTY, EMPTY);
         return new InternalQuery(backend).send(packet, ResponseStream.ResponseType.RESULTS);
     }

@@ -86,7 +86,7 @@ final class BackendSelector implements Router.RoutingContext {
 
     @Override
     public boolean isPinned() {
-        return session.state().isPinned();
+        return session.state().isPinned() || session.state().isMetered();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.protocol.wire.Bytes;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Assembles a {@link MySqlEndpoint} with the accounts of its node's engine. Thread-safe. */
@@ -51,7 +53,12 @@ final class MySqlNodeProxy implements NodeProxy {
     private static List<AccountReader.Account> findOnPeers(ProxyHost host, String user) throws IOException {
         return host.findAccountsOnPeers(user).stream()
                 .map(found -> new AccountReader.Account(
-                        found.user(), found.host(), found.method(), Bytes.hex(found.stored()), found.locked()))
+                        found.user(),
+                        found.host(),
+                        found.method(),
+                        Bytes.hex(found.stored()),
+                        found.locked(),
+                        Objects.requireNonNullElse(found.limits(), AccountLimits.NONE)))
                 .toList();
     }
 
@@ -81,7 +88,8 @@ final class MySqlNodeProxy implements NodeProxy {
                             found.host(),
                             found.method(),
                             found.passwordHash().toHex(),
-                            found.locked()))
+                            found.locked(),
+                            found.limits()))
                     .toList();
         } catch (SQLException e) {
             throw new EngineException("accounts cannot be read: " + e.getMessage(), e);

@@ -28,6 +28,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,11 +214,12 @@ final class ChangeUser {
                         () -> new IllegalStateException("authentication succeeded without a secret for user " + user));
         account.onVerified().accept(secret);
         int okSequence = sequence;
+        CompletionStage<?> released = starter.releaseLocks();
         starter.initialize(
                         new SessionLogin.Principal(account.account(), secret, address(), isEncrypted()),
                         database,
                         collation)
-                .whenComplete((ok, failure) -> {
+                .whenComplete((ok, failure) -> released.thenRun(() -> {
                     if (failure == null) {
                         session.client().write(ok.forCapabilities(session.capabilities()), okSequence);
                         session.client().flush();
@@ -228,6 +230,6 @@ final class ChangeUser {
                     } else {
                         session.client().close();
                     }
-                });
+                }));
     }
 }

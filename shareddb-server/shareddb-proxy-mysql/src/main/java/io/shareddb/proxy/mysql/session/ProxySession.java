@@ -46,6 +46,7 @@ import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -273,8 +274,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             }
             case CommandCode.RESET_CONNECTION -> {
                 packet.release();
-                starter.reset();
-                client.reply(OkPacket.of(session.state().lastStatus()));
+                reset();
             }
             case CommandCode.CHANGE_USER -> {
                 try {
@@ -287,6 +287,16 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             case Preamble.COMMAND, Preamble.CHECK -> executePreamble(command, packet);
             default -> run(parser.parse(command, packet));
         }
+    }
+
+    private void reset() {
+        CompletionStage<?> released = starter.releaseLocks();
+        starter.reset();
+        var unused = released.thenRun(() -> {
+            if (!session.isClosed()) {
+                client.reply(OkPacket.of(session.state().lastStatus()));
+            }
+        });
     }
 
     /** Ends the session instead of running its command, if the node stops. Returns true if so. */

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.handshake.LoginAttempt;
@@ -9,6 +10,9 @@ import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.PeerLogin;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.command.Request;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +125,29 @@ public final class SessionStarter {
         return session.engine().current().isPresent() && (view.writable() || view.readable());
     }
 
+    /**
+     * Ends the session's transaction and frees its locks, before its state is discarded. Closing or pooling the backend
+     * would do so too, but possibly after the client's next command on another connection.
+     *
+     * @return a stage that completes on the event loop
+     */
+    CompletionStage<?> releaseLocks() {
+        Backend writer = session.backends().get(ConnectionRole.WRITER);
+        SessionState state = session.state();
+        if (writer == null || !writer.isIdle() || (state.pins().isEmpty() && !state.inTransaction())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        session.backends().remove(writer);
+        writer.transferTo(Backend.Owner.NONE);
+        Duration timeout = session.config().timeouts().leaderWait();
+        Future<?> timer =
+                session.channel().eventLoop().schedule(writer::close, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return InternalQuery.reset(writer).whenComplete((answer, failure) -> {
+            timer.cancel(false);
+            writer.close();
+        });
+    }
+
     /** Discards all session state except the default database. The next statement gets a fresh backend. */
     void reset() {
         if (session.engine().resetRestoresDefaultCharset()) {
@@ -146,6 +174,11 @@ public final class SessionStarter {
         session.login().ifPresent(login -> state.characterSet(CharacterSet.ofCollation(login.collation())));
         state.position().advanceMinSeq(Math.max(session.cluster().history().committedSeq(), watermark.seenSeq()));
         state.variables().database(database);
+        if (session.account()
+                .filter(account -> account.limits() == AccountLimits.HOURLY)
+                .isPresent()) {
+            state.markMetered();
+        }
         if (session.isReadOnly()) {
             // Reader backends are read-only anyway.
             state.variables()

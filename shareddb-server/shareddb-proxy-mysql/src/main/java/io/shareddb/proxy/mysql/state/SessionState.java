@@ -44,6 +44,7 @@ public final class SessionState {
     private @Nullable List<TextRow> savedWarnings; // Null until they are read, and empty if that has failed.
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
+    private boolean metered;
     private boolean hiddenState;
     private boolean knowsConnectionId;
     private boolean peerSetting;
@@ -88,7 +89,16 @@ public final class SessionState {
 
     /** Returns whether the session must occupy one of its account's limited connections on the leader. */
     public boolean holdsLeaderConnection() {
-        return loginDefaults != null && loginDefaults.limitsConnections();
+        return metered || (loginDefaults != null && loginDefaults.limitsConnections());
+    }
+
+    /** Returns whether the account has limits per hour. Only one engine can count the whole cluster's use. */
+    public boolean isMetered() {
+        return metered;
+    }
+
+    public void markMetered() {
+        metered = true;
     }
 
     public SessionSettings variables() {

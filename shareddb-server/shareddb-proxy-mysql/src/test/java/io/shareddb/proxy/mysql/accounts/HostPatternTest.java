@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.accounts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.NetUtil;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.wire.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -87,6 +88,6 @@ class HostPatternTest {
     }
 
     private static StoredAccount account(String host, String user) {
-        return new StoredAccount(new HostPattern(host), user, "mysql_native_password", Bytes.EMPTY);
+        return new StoredAccount(new HostPattern(host), user, "mysql_native_password", Bytes.EMPTY, AccountLimits.NONE);
     }
 }
