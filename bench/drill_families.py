@@ -137,7 +137,7 @@ class PostgreSql(SqlFamily):
 
 
 class MongoDb:
-    settings = {"ENGINE_FAMILY": "mongodb"}
+    settings = {"ENGINE_FAMILY": "mongodb", "REPLICA_SET_NAME": "off"}
     binary = shutil.which("mongod")
 
     def __init__(self):

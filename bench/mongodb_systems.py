@@ -31,7 +31,8 @@ class SharedDb(Cluster):
 
     def __init__(self, testbed, mongod, name="cluster", checkout=CHECKOUT):
         super().__init__(testbed, name, checkout, engine_binary=mongod, cache_classes=False,
-                         environment={"ENGINE_FAMILY": "mongodb", "ENGINE_MEMORY": f"{CACHE_MEGABYTES}MiB"})
+                         environment={"ENGINE_FAMILY": "mongodb", "REPLICA_SET_NAME": "off",
+                                      "ENGINE_MEMORY": f"{CACHE_MEGABYTES}MiB"})
 
     def connect(self, ports=None, **options):
         return connect(*ports or [self.port], **options)

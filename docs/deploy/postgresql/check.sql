@@ -115,9 +115,9 @@ obstacles (message, condition) AS (
 notes (message) AS (
   SELECT format('The table %s (%s) is copied while the writes are stopped.', name, pg_size_pretty(pg_table_size(oid)))
   FROM :tables WHERE relkind = 'r' AND NOT streams
-  UNION SELECT format('A cluster empties the unlogged table %s at each change of its leader.', name)
+  UNION SELECT format('The unlogged table %s becomes a logged one.', name)
   FROM :tables WHERE relkind = 'r' AND relpersistence = 'u'
-  UNION SELECT format('A cluster restarts the unlogged sequence %s at each change of its leader.', name)
+  UNION SELECT format('The unlogged sequence %s becomes a logged one.', name)
   FROM :tables WHERE relkind = 'S' AND relpersistence = 'u'
   UNION SELECT format('The rows of %s belong to an extension, and are neither copied nor compared.', oid::regclass)
   FROM pg_class c JOIN pg_depend ON classid = c.tableoid AND objid = c.oid AND deptype = 'e'

@@ -64,7 +64,7 @@ serviceAccountName: ""
 # Further settings from docs/reference/settings.md, such as ENGINE_MEMORY: 512MiB. A change restarts the pods.
 settings:
   # The value of replicaSet in the URIs of MongoDB applications. Their drivers then connect to the pods' own names.
-  # With an empty name, drivers use only the addresses in their URI. The other families ignore this setting.
+  # With off, drivers use only the addresses in their URI. The other families ignore this setting.
   REPLICA_SET_NAME: shareddb
 
 # Further environment variables in the format of a container, for settings that come from a Secret.

@@ -13,6 +13,10 @@
 {{- end }}
 {{- $_ := set $settings $key (ternary (int64 $value) $value (kindIs "float64" $value)) }}
 {{- end }}
+{{- /* YAML reads off as false. */}}
+{{- if not $settings.REPLICA_SET_NAME }}
+{{- $_ := set $settings "REPLICA_SET_NAME" "off" }}
+{{- end }}
 
 {{- range $component := list "voter" "replica" }}
 {{- $voter := eq $component "voter" }}

@@ -75,6 +75,7 @@ CREATE UNLOGGED TABLE cache (id int PRIMARY KEY);
 CREATE TABLE "Odd, schema".U&"a*""b\000Ac%s" ("select" int PRIMARY KEY);
 INSERT INTO deferred VALUES (1), (2);
 INSERT INTO derived VALUES (1);
+INSERT INTO cache VALUES (1);
 INSERT INTO columnless DEFAULT VALUES;
 INSERT INTO "Odd, schema".U&"a*""b\000Ac%s" VALUES (1);
 CREATE TABLE events (at timestamptz PRIMARY KEY, n int) PARTITION BY RANGE (at);

@@ -1,7 +1,7 @@
 -- The objects of one sandbox. Most of them run code that the text of a statement does not name.
 CREATE TABLE t (n int, v text);
 CREATE TABLE keyed (id serial, n int);
-CREATE {persistence} TABLE staging (n int);
+CREATE UNLOGGED TABLE staging (n int);
 CREATE FUNCTION add(int) RETURNS int LANGUAGE sql AS 'INSERT INTO t VALUES ($1, ''added'') RETURNING n';
 CREATE FUNCTION by_default(n int DEFAULT add(1)) RETURNS int LANGUAGE sql AS 'SELECT n';
 -- The proxy's catalog does not follow the moving mode of an aggregate.
@@ -24,7 +24,5 @@ CREATE FUNCTION lock_by_default(v boolean DEFAULT pg_try_advisory_lock_shared(3)
     LANGUAGE sql AS 'SELECT v';
 CREATE FUNCTION set_tenant(text) RETURNS text LANGUAGE sql AS 'SELECT set_config(''app.tenant'', $1, false)';
 CREATE FUNCTION announce() RETURNS void LANGUAGE plpgsql AS 'BEGIN RAISE NOTICE ''announced''; END';
--- A change of leader empties an unlogged table, so only the steps before the fault read it.
-CREATE FUNCTION publish(early boolean) RETURNS void LANGUAGE sql
-    AS 'INSERT INTO t SELECT n FROM staging WHERE early';
+CREATE FUNCTION publish() RETURNS void LANGUAGE sql AS 'INSERT INTO t SELECT n FROM staging';
 CREATE PROCEDURE add_twice(n int) LANGUAGE plpgsql AS 'BEGIN PERFORM add(n), add(n + 1); END';

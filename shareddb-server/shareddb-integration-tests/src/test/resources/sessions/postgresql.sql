@@ -7,7 +7,7 @@ DELETE FROM t WHERE n = {n} - 300
 SELECT count(*), sum(n) FROM t
 SELECT 1 / 0
 SELECT hidden({n}) >> SELECT ### {n} >> TABLE by_view
-BEGIN >> SELECT publish({early}) >> SELECT 1 >> SELECT 2 >> COMMIT
+BEGIN >> SELECT publish() >> SELECT 1 >> SELECT 2 >> COMMIT
 BEGIN >> INSERT INTO t VALUES ({n}, 'b') >> SELECT count(*) FROM t >> COMMIT
 SELECT by_default()
 SELECT hidden({n})

@@ -364,8 +364,10 @@ final class Switchover {
         } else if (phase == Phase.PAUSED && isInPhaseFor(RETRY_DELAY)) {
             quiesce();
         } else if (phase == Phase.QUIESCING) {
-            if (!writable || isQuiet()) {
-                closeWrites(writable);
+            if (!writable) {
+                closeWrites(false);
+            } else if (isQuiet()) {
+                closeQuietEngine();
             } else if (isInPhaseFor(holdTime())) {
                 onHoldExpired();
             } else {
@@ -468,6 +470,20 @@ final class Switchover {
         return admits
                 ? dependencies.clients().admitStatements(quiesceAttempt == NESTING_ATTEMPT)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    private void closeQuietEngine() {
+        // Without a confirmed successor, the quorum may be gone, and a write would then block the stop.
+        Optional<String> obstacle = needsConfirmation() && !successors.isEmpty() && supervisor.isReady()
+                ? supervisor.engine().replicateLocalState()
+                : Optional.empty();
+        if (obstacle.isEmpty() || mayAbortWork()) {
+            closeWrites(true);
+        } else if (mode == Mode.IF_QUIET) {
+            fail("a switchover would lose rows until " + obstacle.get() + ". Try again, or use --force");
+        } else {
+            await(Phase.WAITING, obstacle.get());
+        }
     }
 
     private void closeWrites(boolean writable) {

@@ -2,6 +2,7 @@ package io.shareddb.engine;
 
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Administers one running engine, which is either a {@link RelayEngine} or a {@link ReplicaSetEngine}. Methods block,
@@ -30,6 +31,16 @@ public interface Engine {
 
     /** Does work that shortens {@link #closeForWrites}, while clients still write. Failures are only logged. */
     default void prepareToClose() {}
+
+    /**
+     * Writes to the log the state that only this engine has, and that one server would keep in a clean restart. Called
+     * before {@link #closeForWrites}, while clients are held and a successor is ready.
+     *
+     * @return the condition for which the switchover must wait, because it would lose rows now
+     */
+    default Optional<String> replicateLocalState() {
+        return Optional.empty();
+    }
 
     /**
      * Blocks new writes. This method first waits until the capture has acknowledged all pending commits, so it succeeds

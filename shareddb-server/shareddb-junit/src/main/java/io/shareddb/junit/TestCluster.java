@@ -66,6 +66,8 @@ public final class TestCluster implements AutoCloseable {
         size = builder.nodes;
         settings = new HashMap<>(builder.settings);
         family.installedEngine().ifPresent(path -> settings.putIfAbsent(Setting.ENGINE_BINARY.name(), path));
+        // A driver then uses only the nodes that the test has named.
+        settings.putIfAbsent(Setting.REPLICA_SET_NAME.name(), "off");
         int firstPort = FreePorts.allocate(PORTS_PER_NODE * size); // Ports are ordered as in "shareddb up".
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < size; i++) {

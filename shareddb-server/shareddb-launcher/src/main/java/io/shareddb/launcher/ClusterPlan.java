@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  */
 record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> common) {
     static final String HOST = "127.0.0.1";
-    static final String MONGODB = "mongodb";
+    private static final String MONGODB = "mongodb";
 
     /** The settings that differ between nodes, or that {@code up} sets itself. */
     private static final Set<Setting> RESERVED_SETTINGS = EnumSet.of(

@@ -250,9 +250,6 @@ final class UpCommand implements Callable<Integer> {
         database.ifPresent(name -> settings.put(Setting.INIT_DB_NAME, name));
         EngineProvider family = Preflight.selectFamily(clusterDirectory, requestedFamily);
         settings.put(Setting.ENGINE_FAMILY, family.name());
-        if (family.name().equals(ClusterPlan.MONGODB)) { // Clients on this machine can reach every node.
-            settings.putIfAbsent(Setting.REPLICA_SET_NAME, "shareddb");
-        }
         int firstClientPort =
                 clientPort.orElse(Integer.parseInt(SettingSources.defaultText(Setting.CLIENT_PORT, family)));
         return new ClusterPlan(

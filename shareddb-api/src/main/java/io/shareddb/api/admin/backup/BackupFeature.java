@@ -56,6 +56,7 @@ public final class BackupFeature implements AutoCloseable {
     private final Restores restores;
     private final Branches branches;
     private final BackupStarter starter;
+    private final BackupScheduler scheduler;
     private final Verifications verifications;
     private final Optional<ContinuousArchive> archive;
     private final ScheduledExecutorService executor =
@@ -83,7 +84,7 @@ public final class BackupFeature implements AutoCloseable {
         starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
         verifications = new Verifications(host, backups, catalog, jobs, monitor, operations);
         ClockWatch clock = new ClockWatch(System::currentTimeMillis, System::nanoTime);
-        BackupScheduler scheduler = new BackupScheduler(host, catalog, monitor, starter);
+        scheduler = new BackupScheduler(host, catalog, monitor, starter);
         RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "complete a restore", restores::recover);
         RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "run the backup schedule", () -> {
             long step = clock.poll().toSeconds();
@@ -136,6 +137,11 @@ public final class BackupFeature implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Requests a backup from which restores can start, because they cannot replay a schema change. Does not block. */
+    public void requestAfterSchemaChange() {
+        scheduler.requestAfterSchemaChange();
     }
 
     /** Returns whether a backup is a snapshot by default. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
  * @param keep the maximum number of backups to keep, at least 1
  */
 public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Duration maxAge, long maxBytes) {
+    /** The name of the additional backups that follow a schema change which no replay can reproduce. */
+    static final String AFTER_SCHEMA_CHANGE = "after-schema-change";
+
     /** Returns the latest scheduled time that is not after {@code now}. */
     Optional<Instant> previous(Instant now) {
         return timesAround(now).filter(time -> !time.isAfter(now)).max(Instant::compareTo);
@@ -41,9 +45,19 @@ public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Du
      * <p>A wrong clock disturbs the order by time, and a return to old disks disturbs the order by transaction. A
      * backup therefore expires only if it does so in both orders.
      *
+     * <p>Any account can cause backups after schema changes, so these never displace the others.
+     *
      * @param scheduled the scheduled backups of {@code cluster} and its predecessors, latest timestamp first
      */
     List<Backup> expired(List<Backup> scheduled, String cluster, ObservedAges ages) {
+        Predicate<Backup> isExtra = backup -> backup.name().equals(AFTER_SCHEMA_CHANGE);
+        List<Backup> expired =
+                expiredInBothOrders(scheduled.stream().filter(isExtra.negate()).toList(), cluster, ages);
+        expiredInBothOrders(scheduled, cluster, ages).stream().filter(isExtra).forEach(expired::add);
+        return expired;
+    }
+
+    private List<Backup> expiredInBothOrders(List<Backup> scheduled, String cluster, ObservedAges ages) {
         Comparator<Backup> byLog =
                 Comparator.comparingLong(backup -> backup.belongsTo(cluster) ? backup.lastSeq() : -1);
         List<Backup> expired = expired(scheduled, ages);

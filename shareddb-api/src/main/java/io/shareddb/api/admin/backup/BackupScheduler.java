@@ -6,6 +6,7 @@ import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.StoredBackup;
 import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.cluster.storage.ObservedAges;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts scheduled backups and deletes expired ones while this node is the leader. A backup is due if none is newer
  * than the last scheduled time. Followers poll the catalog too, so that the next leader knows about a backup whose node
- * is down. Not thread-safe.
+ * is down. Not thread-safe, except for {@link #requestAfterSchemaChange}.
  */
 final class BackupScheduler {
     private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
@@ -32,6 +34,7 @@ final class BackupScheduler {
     private final ClusterMonitor monitor;
     private final BackupStarter starter;
     private final ObservedAges ages;
+    private final AtomicBoolean followsSchemaChange = new AtomicBoolean();
     private @Nullable BackupSchedule lastSchedule;
     private Optional<Protection> lastProtection = Optional.empty();
     private long nextPollNanos = System.nanoTime();
@@ -71,9 +74,38 @@ final class BackupScheduler {
         this.ages = new ObservedAges(host.scratchDirectory().resolveSibling("backup-ages.json"), System.nanoTime());
     }
 
+    void requestAfterSchemaChange() {
+        followsSchemaChange.set(true);
+    }
+
+    /** Waits for the followers' confirmation, so that one backup serves all requests for the same change. */
+    private boolean isDueAfterSchemaChange() {
+        return followsSchemaChange.get()
+                && monitor.view().nodes().stream().noneMatch(NodeView::awaitsConfirmation)
+                && monitor.operations().stream()
+                        .noneMatch(operation ->
+                                operation.running() && operation.kind().equals("backup"))
+                && !starter.awaitsFollower();
+    }
+
+    /** Also applies the retention to the earlier backups of this kind, because the schedule may be off. */
+    private void startAfterSchemaChange(BackupSchedule schedule, Optional<Protection> protection) throws IOException {
+        followsSchemaChange.set(false);
+        starter.startScheduled(
+                BackupSchedule.AFTER_SCHEMA_CHANGE, host.settings().snapshots(), /* verify= */ false);
+        String cluster = String.valueOf(monitor.view().id());
+        List<StoredBackup> earlier = catalog.list().items().stream()
+                .filter(item -> item.backup().name().equals(BackupSchedule.AFTER_SCHEMA_CHANGE))
+                .toList();
+        deleteExpired(schedule, cluster, Set.of(cluster), earlier, protection, ages);
+    }
+
     void tick(Instant now, Optional<Protection> protection) throws IOException {
         long nanos = System.nanoTime();
         BackupSchedule schedule = host.settings().schedule();
+        if (isDueAfterSchemaChange()) {
+            startAfterSchemaChange(schedule, protection);
+        }
         Optional<Instant> due = schedule.previous(now);
         if (due.isEmpty()) {
             return;

@@ -9,6 +9,7 @@ import io.shareddb.engine.sql.SqlSession;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -37,6 +38,7 @@ record PointInTimeConnections(
                 new SqlSession.Origin(node, "branch", String.valueOf(point.seq().orElse(0)));
         PointInTimeCache.Lease lease = runJob(job -> cache.lease(point, job));
         try {
+            lease.instance().requireExact(List.of());
             Caller.Login login =
                     new Caller.Login(lease.reader().user(), lease.reader().password());
             Caller reader = new Caller(caller.name(), Scope.READ, caller.address(), login);

@@ -7,6 +7,7 @@ import io.shareddb.engine.backup.BackupEngine.ScratchProgram;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.check.NameKey;
 import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Sha256;
@@ -16,6 +17,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +97,7 @@ final class PointInTimeInstances implements AutoCloseable {
             }
             PointInTimeInstance instance = point.base().isPresent()
                     ? load(point.base().get(), engine, restoreSelection, job)
-                    : new PointInTimeInstance(engine, List.of(), Optional.empty(), () -> stop(engine));
+                    : new PointInTimeInstance(engine, List.of(), Optional.empty(), Set.of(), () -> stop(engine));
             return point.replay().isPresent() ? replay(point, instance, job) : instance;
         } catch (IOException | RuntimeException e) {
             stop(engine);
@@ -111,7 +113,7 @@ final class PointInTimeInstances implements AutoCloseable {
             throws IOException {
         Set<String> recomputed = ConcurrentHashMap.newKeySet();
         ScratchInstance.HistoryRange range = point.replay().orElseThrow().withDdlListener(ddl -> {
-            if (!ddl.reproducible()) {
+            if (!ddl.reproducible() || !Collections.disjoint(ddl.tables(), recomputed)) { // The latter covers a rename.
                 recomputed.addAll(ddl.tables());
             }
         });
@@ -127,7 +129,8 @@ final class PointInTimeInstances implements AutoCloseable {
         String warning = instance.warning().map(earlier -> earlier + " ").orElse("")
                 + "A replayed schema change may have computed other rows than the original in "
                 + String.join(", ", recomputed) + ". A backup from after that change has the exact rows.";
-        return new PointInTimeInstance(instance.engine(), instance.tables(), Optional.of(warning), instance.release());
+        return new PointInTimeInstance(
+                instance.engine(), instance.tables(), Optional.of(warning), Set.copyOf(recomputed), instance.release());
     }
 
     private PointInTimeInstance load(
@@ -166,7 +169,7 @@ final class PointInTimeInstances implements AutoCloseable {
                         + " differ from the manifest");
             }
         }
-        return new PointInTimeInstance(engine, tables, warning, () -> stop(engine));
+        return new PointInTimeInstance(engine, tables, warning, Set.of(), () -> stop(engine));
     }
 
     private ScratchInstance start(Path directory) throws IOException, InterruptedException {
@@ -217,11 +220,35 @@ final class PointInTimeInstances implements AutoCloseable {
      *
      * @param tables the table checksums right after the dump was loaded
      * @param warning a warning about statements of the dump that were skipped, or about rows that may differ
+     * @param recomputed the {@linkplain NameKey keys} of the tables for which a replay may have computed other rows
      * @param release the action that closes the instance; called once
      */
     record PointInTimeInstance(
-            ScratchInstance engine, List<TableChecksum> tables, Optional<String> warning, Runnable release)
+            ScratchInstance engine,
+            List<TableChecksum> tables,
+            Optional<String> warning,
+            Set<String> recomputed,
+            Runnable release)
             implements AutoCloseable {
+        /**
+         * Refuses the use of tables that may not have their original rows.
+         *
+         * @param selection names of the form {@code database} or {@code database.table}; empty for all objects
+         */
+        void requireExact(List<String> selection) {
+            List<String> keys = selection.stream().map(NameKey::of).toList();
+            List<String> inexact = recomputed.stream()
+                    .filter(table -> keys.isEmpty()
+                            || keys.stream().anyMatch(key -> table.equals(key) || table.startsWith(key + ".")))
+                    .sorted()
+                    .toList();
+            if (!inexact.isEmpty()) {
+                throw RestorePointResolver.notCovered("a replay of a schema change may compute other rows than the"
+                        + " original in " + String.join(", ", inexact) + ". Choose a point before that change or from"
+                        + " the next backup on, or inspect the rows in a branch");
+            }
+        }
+
         @Override
         public void close() {
             release.run();

@@ -158,6 +158,7 @@ public final class Restores {
 
     private RestoreEngine.Plan planRestore(
             RestorePoint point, PointInTimeInstance source, List<String> selection, BackupJob job) {
+        source.requireExact(selection);
         return host.restoreEngine()
                 .planRestore(source.engine(), selection, point.coversAllDatabases(), job.taskContext());
     }

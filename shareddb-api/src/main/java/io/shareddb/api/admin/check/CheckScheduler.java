@@ -33,12 +33,17 @@ public final class CheckScheduler implements AutoCloseable {
     private final ScheduledExecutorService executor;
     private volatile @Nullable Long startedNanos;
 
-    /** Creates the scheduler and starts its threads. */
+    /**
+     * Creates the scheduler and starts its threads.
+     *
+     * @param requestBackup called on the leader after a schema change that a replay may not reproduce; must not block
+     */
     public CheckScheduler(
             SelfCheck check,
             Supplier<CheckSchedule> schedule,
             ClusterMonitor monitor,
             OperationRegistry operations,
+            Runnable requestBackup,
             Clock clock) {
         this.check = check;
         this.schedule = schedule;
@@ -51,7 +56,7 @@ public final class CheckScheduler implements AutoCloseable {
         repeat(SCHEDULE_POLL_INTERVAL, this::startIfDue);
         DdlCheck ddlCheck = new DdlCheck(check);
         repeat(SCHEDULE_POLL_INTERVAL, () -> checkDdl(ddlCheck));
-        repeat(CONFIRMATION_POLL_INTERVAL, new Confirmation(check, monitor, operations)::runIfDue);
+        repeat(CONFIRMATION_POLL_INTERVAL, new Confirmation(check, monitor, operations, requestBackup)::runIfDue);
     }
 
     private void repeat(Duration delay, Runnable task) {

@@ -34,9 +34,11 @@ final class Confirmation {
     private final SelfCheck check;
     private final ClusterMonitor monitor;
     private final OperationRegistry operations;
+    private final Runnable requestBackup;
     private final ConfirmationAttempts attempts = new ConfirmationAttempts();
 
-    Confirmation(SelfCheck check, ClusterMonitor monitor, OperationRegistry operations) {
+    Confirmation(SelfCheck check, ClusterMonitor monitor, OperationRegistry operations, Runnable requestBackup) {
+        this.requestBackup = requestBackup;
         this.check = check;
         this.monitor = monitor;
         this.operations = operations;
@@ -98,6 +100,7 @@ final class Confirmation {
         if (pending.tables().isEmpty()) {
             return Outcome.CONFIRMED;
         }
+        requestBackup.run(); // A restore cannot replay the statement either.
         Subject subject = new Subject(follower.id(), pending.seq());
         if (!attempts.isDue(subject, isVoterReseeding())) {
             return Outcome.UNDECIDED;
@@ -130,8 +133,7 @@ final class Confirmation {
                 "warn",
                 follower.id(),
                 DdlCheck.TITLE + " reseeds " + follower.id(),
-                "An altered table differs from the leader's, or cannot be compared. Create a backup now, because a"
-                        + " restore that replays the schema change may compute other rows too.");
+                "An altered table differs from the leader's, or cannot be compared.");
         check.runOn(follower, new Step.Repair(Set.of()), new TypeReference<Boolean>() {});
     }
 }

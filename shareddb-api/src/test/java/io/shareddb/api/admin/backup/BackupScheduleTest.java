@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +56,17 @@ class BackupScheduleTest {
     }
 
     @Test
+    void backupsAfterSchemaChangesDisplaceOnlyEachOther() {
+        List<Backup> extra = IntStream.of(-3, -2, -1)
+                .mapToObj(days -> backup(days, "none", -days, BackupSchedule.AFTER_SCHEMA_CHANGE))
+                .toList();
+        List<Backup> mixed =
+                Stream.concat(extra.stream(), Stream.of(newest, middle)).toList();
+
+        assertThat(schedule(2, 10, 1000).expired(mixed, "c1", ages)).containsExactly(extra.get(2));
+    }
+
+    @Test
     void newestGoodBackupIsAlwaysKept() {
         assertThat(schedule(1, 1, 1).expired(all, "c1", ages)).containsExactly(middle, oldest);
     }
@@ -68,11 +81,15 @@ class BackupScheduleTest {
     }
 
     private static Backup backup(int daysOld, String state, int seq) {
+        return backup(daysOld, state, seq, "");
+    }
+
+    private static Backup backup(int daysOld, String state, int seq, String name) {
         Instant at = NOW.minus(Duration.ofDays(daysOld));
         String id = Backup.newId(at);
         return new Backup(
                 id,
-                "",
+                name,
                 Backup.Kind.scheduled,
                 at.toString(),
                 String.valueOf(seq),

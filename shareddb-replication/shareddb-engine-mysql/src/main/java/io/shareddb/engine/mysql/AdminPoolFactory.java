@@ -5,6 +5,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.EngineTls;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
 import io.shareddb.log.io.DaemonThreads;
 import java.lang.reflect.InvocationTargetException;
@@ -15,9 +16,10 @@ import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
-/** Creates the small Connector/J connection pools with which an operator administers its engine. Stateless. */
+/** Creates the small Connector/J connection pools with which an operator administers its engine. Immutable. */
 public final class AdminPoolFactory implements DataSourceFactory {
     private static final int MAX_CONNECTIONS = 8; // The account guard and the owner lease each hold one connection.
     private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(5);
@@ -29,6 +31,22 @@ public final class AdminPoolFactory implements DataSourceFactory {
      * several times. Table rows are not read through these connections.
      */
     private static final long MAX_PACKET_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 12, 256 << 20);
+
+    private final UnaryOperator<String> sslModeOfHost;
+
+    /** Creates a factory for engines on this machine that the operator manages, and which therefore need no TLS. */
+    public AdminPoolFactory() {
+        this(host -> "DISABLED");
+    }
+
+    private AdminPoolFactory(UnaryOperator<String> sslModeOfHost) {
+        this.sslModeOfHost = sslModeOfHost;
+    }
+
+    /** Returns a factory whose connections follow the rules of {@link EngineTls}. */
+    public static AdminPoolFactory forExternalEngines() {
+        return new AdminPoolFactory(EngineTls::sslMode);
+    }
 
     @Override
     public Connections open(String host, int port, Credentials account) {
@@ -45,7 +63,7 @@ public final class AdminPoolFactory implements DataSourceFactory {
         return new Pool(new ClosablePool(config));
     }
 
-    private static HikariConfig configure(String host, int port, Credentials account) {
+    private HikariConfig configure(String host, int port, Credentials account) {
         HikariConfig config = new HikariConfig();
         config.setPoolName("administration-" + port);
         config.setDataSource(createDataSource(host, port, account));
@@ -63,11 +81,10 @@ public final class AdminPoolFactory implements DataSourceFactory {
      * Creates the underlying data source. With a JDBC URL instead, HikariCP would set the login timeout of
      * {@code DriverManager} for the whole JVM.
      */
-    private static DataSource createDataSource(String host, int port, Credentials account) {
+    private DataSource createDataSource(String host, int port, Credentials account) {
         MysqlDataSource source = new EngineDataSource();
         source.setUrl("jdbc:mysql://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/"
-                // The network is loopback or private, and a TLS handshake costs processor time.
-                + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&connectTimeout=3000"
+                + "?sslMode=" + sslModeOfHost.apply(host) + "&allowPublicKeyRetrieval=true&connectTimeout=3000"
                 // Connector/J would request MySQL's default collation, which older versions of MariaDB lack.
                 + "&connectionCollation=utf8mb4_general_ci"
                 // These variables also cover the driver's own queries.

@@ -23,6 +23,7 @@ import io.shareddb.engine.mysql.history.BinlogDecoder;
 import io.shareddb.engine.mysql.history.TransactionUndo;
 import io.shareddb.engine.mysql.managed.DataOptions;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.mysql.managed.KeyCheck;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import io.shareddb.engine.mysql.managed.SnapshotFiles;
@@ -128,7 +129,7 @@ public final class MySqlProvider implements EngineProvider {
                 new OperatorPasswordFile(claim.passwordFile()),
                 claim.owner(),
                 claim.existingData(),
-                new AdminPoolFactory(),
+                AdminPoolFactory.forExternalEngines(),
                 List.of(new MariaDbExternalDialect(), new MySqlExternalDialect())));
     }
 
@@ -183,14 +184,21 @@ public final class MySqlProvider implements EngineProvider {
                 throws IOException, InterruptedException {
             ManagedEngineConfig temporary = configure(config, resources);
             SnapshotFiles.extract(temporary, new BufferedInputStream(seed.backup()), seed.taskContext());
-            if (seed.replay().isPresent()) {
-                try (ManagedEngine engine = new ManagedEngine(temporary)) {
-                    engine.start();
+            boolean encrypts = KeyCheck.isNeeded(config.options());
+            if (seed.replay().isEmpty() && !encrypts) {
+                return;
+            }
+            try (ManagedEngine engine = new ManagedEngine(temporary)) {
+                engine.start();
+                if (encrypts) {
+                    KeyCheck.run(engine.access(), seed.taskContext());
+                }
+                if (seed.replay().isPresent()) {
                     engine.administer().prepare();
                     new LogReplay(seed.replay().get())
                             .apply(engine.flavor(), engine.access(), seed.taskContext(), seed.replayProgress());
-                    engine.stopCleanly();
                 }
+                engine.stopCleanly();
             }
         }
 

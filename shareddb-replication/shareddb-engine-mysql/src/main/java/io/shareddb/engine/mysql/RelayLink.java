@@ -40,7 +40,7 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
     private final RelayGate gate = new RelayGate(System::nanoTime);
     private volatile Consumer<AppliedDdl> ddlListener = ddl -> {};
     private @Nullable BinlogServer relay; // guarded by this
-    private String boundHost = ""; // guarded by this
+    private @Nullable RelayConfig boundConfig; // guarded by this
 
     /**
      * Creates a link that does not listen yet.
@@ -66,21 +66,18 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
             String bindHost = advertisedHost.equals(localHost) || isLocalAddress(advertisedHost)
                     ? advertisedHost
                     : WILDCARD_ADDRESS;
+            RelayConfig config = RelayConfig.onLoopback()
+                    .listeningOn(
+                            bindHost, !engine.isManaged() && engine.access().encrypted());
             BinlogServer current = relay;
-            if (current == null || !bindHost.equals(boundHost)) {
+            if (current == null || !config.equals(boundConfig)) {
                 close();
-                current = new BinlogServer(
-                        RelayConfig.onLoopback().withHost(bindHost),
-                        engine.flavor(),
-                        history,
-                        this,
-                        eventLoops,
-                        new SecureRandom());
+                current = new BinlogServer(config, engine.flavor(), history, this, eventLoops, new SecureRandom());
                 relay = current;
-                boundHost = bindHost;
+                boundConfig = config;
             }
             RelayAddress listenAddress = current.address();
-            return new RelayAddress(advertisedHost, listenAddress.port(), listenAddress.account());
+            return new RelayAddress(advertisedHost, listenAddress.port(), listenAddress.account(), config.encrypted());
         } catch (IOException e) {
             throw new EngineException("cannot listen for the engine: " + e.getMessage(), e);
         }

@@ -62,7 +62,8 @@ interface Orders {
         }
 
         static MongoClient connect(int port, String password) {
-            return MongoClients.create("mongodb://root:" + password + "@127.0.0.1:" + port + "/?timeoutMS=15000");
+            return MongoClients.create(
+                    "mongodb://root:" + password + "@127.0.0.1:" + port + "/?directConnection=true&timeoutMS=15000");
         }
     }
 }

@@ -62,15 +62,6 @@ final class PostgresCopies implements CopyFamily {
             "ALTER ROLE postgres RENAME TO renamed",
             "");
 
-    /** The other routes empty an unlogged table, as the crash of a plain server does. */
-    private static final Obstacle UNLOGGED = new Obstacle(
-            "public.cache in",
-            "SET LOGGED",
-            Set.of(Route.UPGRADE),
-            USE + "INSERT INTO cache VALUES (1)",
-            USE + "ALTER TABLE cache SET LOGGED",
-            "");
-
     @Override
     public TestCluster.Builder cluster() {
         return TestCluster.builder()
@@ -105,9 +96,6 @@ final class PostgresCopies implements CopyFamily {
         List<Obstacle> obstacles = new ArrayList<>(List.of(INVALID, TRIGGER, IDENTITY, PREPARED));
         if (route == Route.IMPORT) {
             obstacles.add(NAMESAKE);
-        }
-        if (route == Route.IMPORT || route == Route.UPGRADE) {
-            obstacles.add(UNLOGGED);
         }
         return obstacles;
     }
@@ -149,8 +137,6 @@ final class PostgresCopies implements CopyFamily {
             node.stop();
             node.set(Setting.SUPERUSER_ACCESS, "true").start();
             cluster.awaitHealthy();
-            // The restart has emptied the target's unlogged table.
-            source.execute(USE + "SET default_transaction_read_only = off; TRUNCATE cache");
             PostgresGuides.move(privileged, "check", "schema", "copy", "finish", "compare", "abandon");
 
             source.execute("ALTER DATABASE awkward RESET default_transaction_read_only");

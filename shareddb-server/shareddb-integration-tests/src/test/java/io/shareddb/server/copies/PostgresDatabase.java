@@ -53,6 +53,7 @@ record PostgresDatabase(Callable<String> server) implements Database {
     /** Removes the parts of a dump's entry that depend on the server's version or on the number of reloads. */
     private static String normalize(String entry) {
         return entry.replaceAll("ALTER TABLE [^;]* SET \\(pg_attver=\\d+\\);", "")
+                .replace("CREATE UNLOGGED TABLE", "CREATE TABLE") // A cluster logs every table.
                 .lines()
                 .filter(line -> !line.matches("|--.*|\\\\(un)?restrict .*"))
                 .map(line -> line.startsWith(" SELECT ") ? line.replaceAll("\\w+\\.", "") : line)

@@ -11,6 +11,8 @@ import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.tls.CertificateFiles;
+import io.shareddb.node.tls.ServerCertificate;
 import io.shareddb.server.proxy.PausableTcpRelay;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Tags;
@@ -193,8 +195,54 @@ class ExternalEngineIT {
         }
     }
 
+    @Test
+    void allTrafficUsesTlsIfTheEngineOffersIt() throws Exception {
+        CertificateFiles files = new CertificateFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
+        ServerCertificate.ensureSelfSigned(files, "engine", List.of("127.0.0.1"));
+        List<String> options = new ArrayList<>(documentedOptions);
+        options.addAll(List.of("--loose-ssl", "--ssl-cert=" + files.certificate(), "--ssl-key=" + files.key()));
+        options.add("--require-secure-transport"); // Any connection in clear text would fail.
+        try (TestCluster cluster =
+                TestCluster.builder().nodes(2).directory(directory).build()) {
+            engines = ExternalServer.forEachNode(cluster, template, options);
+            for (ExternalServer engine : engines) {
+                engine.start();
+            }
+            cluster.startNodes();
+            cluster.awaitReady();
+            cluster.follower()
+                    .execute(
+                            "CREATE USER app IDENTIFIED BY 'app'",
+                            "CREATE USER strict IDENTIFIED BY 'strict' REQUIRE SSL");
+
+            for (TestNode node : cluster.nodes()) {
+                assertThat(currentUser(node.clientPort(), "app", "app")).containsExactly("app@%");
+                assertThat(currentUser(node.clientPort(), "strict", "strict", "/?sslMode=REQUIRED"))
+                        .containsExactly("strict@%");
+                assertThatThrownBy(() -> currentUser(node.clientPort(), "strict", "strict"))
+                        .hasMessageContaining("Access denied");
+            }
+            String url = "jdbc:mysql://127.0.0.1:"
+                    + engines.get(cluster.follower().index()).port();
+            try (Connection engine = DriverManager.getConnection(url, cluster.user(), cluster.password());
+                    Statement statement = engine.createStatement();
+                    var status = statement.executeQuery("SHOW REPLICA STATUS")) {
+                assertThat(status.next()).isTrue();
+                assertThat(status.getString(EngineUnderTest.isMySql() ? "Source_SSL_Allowed" : "Master_SSL_Allowed"))
+                        .isEqualTo("Yes");
+                assertThat(Engines.column(statement, "SELECT user FROM mysql.user"))
+                        .contains("strict");
+            }
+        }
+    }
+
     private static List<String> currentUser(int port, String user, String password) throws SQLException {
-        String url = "jdbc:mysql://127.0.0.1:" + port + ExternalServer.URL_SUFFIX;
+        return currentUser(port, user, password, ExternalServer.URL_SUFFIX);
+    }
+
+    private static List<String> currentUser(int port, String user, String password, String urlSuffix)
+            throws SQLException {
+        String url = "jdbc:mysql://127.0.0.1:" + port + urlSuffix;
         try (Connection connection = DriverManager.getConnection(url, user, password);
                 Statement statement = connection.createStatement()) {
             return Engines.column(statement, "SELECT CURRENT_USER()");

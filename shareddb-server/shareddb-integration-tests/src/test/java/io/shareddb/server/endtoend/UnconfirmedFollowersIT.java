@@ -52,7 +52,7 @@ class UnconfirmedFollowersIT {
     }
 
     @Test
-    void equalFollowersAreConfirmedWithoutAReseedAndARestoreWarns() throws Exception {
+    void equalFollowersAreConfirmedWithoutAReseedAndARestoreIsExactOrRefused() throws Exception {
         BackupClient backups = new BackupClient(cluster.leader().adminPort());
         backups.run("/v1/backups", "{}");
         try (Connection client = cluster.follower().connect("shop", "&allowMultiQueries=true");
@@ -60,14 +60,23 @@ class UnconfirmedFollowersIT {
             statement.execute("CREATE TABLE seed (text LONGTEXT); INSERT INTO seed VALUES ('" + "x".repeat(2 << 20)
                     + "'); INSERT INTO t VALUES ('first'), ('second'); CALL migrate()");
         }
+        long migratedSeq = cluster.leader().committedSeq() - 1; // The procedure's last transaction is its update.
         assertAllNodesHaveTheLeadersRows();
         assertThat(cluster.leader().send("GET", "/v1/events", "").body()).doesNotContain("reseed");
 
-        String restore =
-                BackupClient.rollbackRequest(String.valueOf(cluster.leader().committedSeq()), "shop");
-        cluster.leader().execute("DROP TABLE shop.t");
-        assertThat(backups.preview("/v1/restore", restore).toString())
+        String beforeBackup = String.valueOf(migratedSeq);
+        Poll.until("a backup follows the change", REPAIR_TIMEOUT, () -> backups.list().stream()
+                .anyMatch(backup -> backup.path("name").asText().equals("after-schema-change")));
+        String afterBackup = String.valueOf(cluster.leader().committedSeq());
+        cluster.leader().execute("DROP TABLE shop.t", "DROP TABLE shop.seed");
+
+        String inexact = BackupClient.rollbackRequest(beforeBackup, "shop");
+        assertThat(backups.awaitFailure(
+                        new ApiClient(cluster.leader().adminPort()).send("POST", "/v1/restore", inexact)))
                 .contains("other rows than the original in shop.t");
+        backups.rollBack(beforeBackup, "shop.seed");
+        backups.rollBack(afterBackup, "shop.t");
+        assertAllNodesHaveTheLeadersRows();
     }
 
     @Test

@@ -158,11 +158,14 @@ class MongoTopologyIT {
 
     @Test
     void uriThatNamesTheReplicaSetFollowsSwitchoversInQuickSuccession() throws Exception {
-        try (TestCluster cluster =
-                        builder().nodes(2).set(Setting.REPLICA_SET_NAME, "rs0").start();
-                MongoClient client = Mongo.connect(cluster.follower(), "&replicaSet=rs0&heartbeatFrequencyMS=500")) {
+        try (TestCluster cluster = builder()
+                        .nodes(2)
+                        .set(Setting.REPLICA_SET_NAME, "")
+                        .start(); // The empty text selects the default.
+                MongoClient client =
+                        Mongo.connect(cluster.follower(), "&replicaSet=shareddb&heartbeatFrequencyMS=500")) {
             Document hello = client.getDatabase("admin").runCommand(new Document("hello", 1));
-            assertThat(hello).containsEntry("setName", "rs0");
+            assertThat(hello).containsEntry("setName", "shareddb");
             assertThat(hello.getList("hosts", String.class))
                     .containsExactlyInAnyOrderElementsOf(cluster.nodes().stream()
                             .map(node -> node.host() + ":" + node.clientPort())

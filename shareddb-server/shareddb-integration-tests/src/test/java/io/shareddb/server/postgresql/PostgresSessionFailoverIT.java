@@ -336,8 +336,15 @@ class PostgresSessionFailoverIT {
         assertThat(replayed.query("COMMIT; SHOW app.n")).contains("COMMIT", "[1]");
         assertThat(numbering.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(expired.query("COMMIT")).containsAnyOf("ERROR 40001", "FATAL 25P03");
-        replayed.succeed("CREATE UNLOGGED TABLE staging (n int)");
+        // The operator cannot convert tables that reference each other.
+        replayed.succeed("""
+                DO $$ BEGIN
+                    CREATE UNLOGGED TABLE a (n int PRIMARY KEY);
+                    CREATE UNLOGGED TABLE b (n int PRIMARY KEY REFERENCES a);
+                    ALTER TABLE a ADD FOREIGN KEY (n) REFERENCES b;
+                END $$""");
         assertThat(staging.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
+        replayed.succeed("DROP TABLE a, b");
         assertThat(defining.query("CREATE PROCEDURE p() BEGIN ATOMIC SELECT 1; END"))
                 .containsExactly("ERROR 40001", "ready E");
         cleaning.message('C').int8('S').string("used").end();

@@ -73,11 +73,6 @@ final class PostgresSessionFamily implements SessionFamily {
         return plainPort;
     }
 
-    /** An unlogged table prevents every replay in its database, so most sandboxes are in another one. */
-    private static String databaseOf(String sandbox) {
-        return sandbox.matches(".*[0-2]") ? "with_unlogged" : "all_logged";
-    }
-
     @Override
     public void create(int port, List<String> sandboxes) throws IOException {
         try (WireClient admin = logIn(port, Map.of("user", ADMIN))) {
@@ -85,14 +80,12 @@ final class PostgresSessionFamily implements SessionFamily {
                     "CREATE ROLE colleague",
                     "CREATE USER " + USER + PASSWORD + " IN ROLE colleague",
                     "GRANT colleague, " + USER + " TO " + ADMIN,
-                    "CREATE DATABASE with_unlogged OWNER colleague",
-                    "CREATE DATABASE all_logged OWNER colleague");
+                    "CREATE DATABASE sandboxes OWNER colleague");
         }
         for (String sandbox : sandboxes) {
-            String persistence = databaseOf(sandbox).equals("with_unlogged") ? "UNLOGGED" : "";
             try (WireClient client = connect(port, sandbox, false)) {
-                client.succeed("SET ROLE colleague; CREATE SCHEMA " + sandbox + ";"
-                        + resource("postgresql-sandbox.sql").replace("{persistence}", persistence));
+                client.succeed(
+                        "SET ROLE colleague; CREATE SCHEMA " + sandbox + ";" + resource("postgresql-sandbox.sql"));
             }
         }
     }
@@ -124,7 +117,7 @@ final class PostgresSessionFamily implements SessionFamily {
                         "user",
                         USER,
                         "database",
-                        databaseOf(sandbox),
+                        "sandboxes",
                         "client_encoding",
                         "UTF8",
                         "search_path",

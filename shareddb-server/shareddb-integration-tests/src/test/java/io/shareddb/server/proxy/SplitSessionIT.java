@@ -142,7 +142,7 @@ class SplitSessionIT {
         for (TestNode node : cluster.nodes()) {
             for (int login = 0; login < LOGINS; login++) {
                 try (Connection session = TestProxy.connectTo(node.clientPort(), "", APP, "")) {
-                    assertThat(run(session, "SELECT ROUND(@@max_statement_time)"))
+                    assertThat(run(session, "SELECT CAST(@@max_statement_time AS SIGNED)"))
                             .isEqualTo("7");
                 }
             }
@@ -165,6 +165,43 @@ class SplitSessionIT {
                             TestProxy.connectTo(node.clientPort(), "", APP, "").close())
                     .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                             .isEqualTo(1226));
+        }
+    }
+
+    @Test
+    void wrongPasswordsOnAnyNodeBlockAnAccountOnAllNodes() throws Exception {
+        if (mySql) {
+            given("ALTER USER split FAILED_LOGIN_ATTEMPTS 3 PASSWORD_LOCK_TIME 1");
+        } else {
+            setGlobal("max_password_errors", "3");
+            given("FLUSH PRIVILEGES");
+        }
+        int blocked = mySql ? 3955 : 4150;
+        Credentials guess = new Credentials(APP.user(), "a guess");
+        for (int round = 0; round < 2; round++) { // A right password restarts the count.
+            assertThat(loginError(cluster.leader(), guess)).isEqualTo(1045);
+            assertThat(loginError(cluster.follower(), guess)).isEqualTo(1045);
+            assertThat(loginError(cluster.follower(), APP)).isZero();
+        }
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            assertThat(loginError(cluster.follower(), guess)).isEqualTo(mySql && attempt == 3 ? blocked : 1045);
+        }
+
+        for (TestNode node : cluster.nodes()) {
+            assertThat(loginError(node, guess)).isEqualTo(blocked);
+            assertThat(loginError(node, APP)).isEqualTo(blocked);
+        }
+        given("FLUSH PRIVILEGES");
+        assertThat(loginError(cluster.follower(), APP)).isZero();
+    }
+
+    /** Returns the number of the error, or 0 for a successful login. */
+    private static int loginError(TestNode node, Credentials account) {
+        try {
+            TestProxy.connectTo(node.clientPort(), "", account, "").close();
+            return 0;
+        } catch (SQLException e) {
+            return e.getErrorCode();
         }
     }
 

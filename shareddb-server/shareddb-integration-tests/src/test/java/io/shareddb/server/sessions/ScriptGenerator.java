@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  * a; b        several statements in one step
  * \name       a protocol command, which the family defines
  * {n}         a multiple of 100 that grows with each template, for keys that do not depend on rolled-back inserts
- * {early}     true in the steps before the fault, and otherwise false
  * {sandbox}   the name of the session's database or schema
  * {session}   a name that is unique to the connection
  * </pre>
@@ -77,17 +76,11 @@ final class ScriptGenerator {
                 random.nextBoolean(),
                 random.nextBoolean(),
                 Set.copyOf(kinds),
-                withEarly(steps.subList(0, fault), true),
-                withEarly(steps.subList(fault, steps.size()), false));
+                List.copyOf(steps.subList(0, fault)),
+                List.copyOf(steps.subList(fault, steps.size())));
     }
 
     private String pick(List<String> values) {
         return values.get(random.nextInt(values.size()));
-    }
-
-    private static List<Script.Step> withEarly(List<Script.Step> steps, boolean early) {
-        return steps.stream()
-                .map(step -> new Script.Step(step.text().replace("{early}", String.valueOf(early)), step.prepared()))
-                .toList();
     }
 }

@@ -251,9 +251,9 @@ public enum Setting {
             "false"),
     REPLICA_SET_NAME(
             Group.CLIENTS,
-            "",
+            "shareddb",
             "The name under which MongoDB drivers see the nodes as a replica set, for URIs with replicaSet. Clients"
-                    + " must then reach every node at ADVERTISE_HOST. By default, drivers see routers."),
+                    + " must then reach every node at ADVERTISE_HOST. With off, drivers see routers."),
     MAX_CONNECTIONS(
             Group.LIMITS,
             "6000",

@@ -172,11 +172,11 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
 
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());
-        features.add(selfCheckEndpoints(node, nodes, cluster, closer));
         features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
         BackupFeature backups = closer.register(
                 "backups",
                 new BackupFeature(new NodeBackups(node, sqlConnections), cluster.monitor(), nodes, cluster.registry()));
+        features.add(selfCheckEndpoints(node, nodes, cluster, backups, closer));
         EngineProvider provider = node.config().engineProvider();
         List<EndpointGroup> backupEndpoints = List.of(
                 new BackupEndpoints(
@@ -247,7 +247,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
     }
 
     private static EndpointGroup selfCheckEndpoints(
-            Node node, NodeRequests nodes, ClusterFeatures cluster, Closer closer) {
+            Node node, NodeRequests nodes, ClusterFeatures cluster, BackupFeature backups, Closer closer) {
         Clock clock = Clock.systemUTC();
         SelfCheck check = new SelfCheck(
                 node.service(),
@@ -259,7 +259,13 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 clock);
         closer.register(
                 "self-check",
-                new CheckScheduler(check, () -> node.config().check(), cluster.monitor(), cluster.registry(), clock));
+                new CheckScheduler(
+                        check,
+                        () -> node.config().check(),
+                        cluster.monitor(),
+                        cluster.registry(),
+                        backups::requestAfterSchemaChange,
+                        clock));
         return new CheckEndpoints(
                 check, cluster.operations(), nodes, () -> node.config().check().repair());
     }

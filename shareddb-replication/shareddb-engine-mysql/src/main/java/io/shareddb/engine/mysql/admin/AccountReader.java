@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.spi.AccountLimits;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.wire.Bytes;
@@ -30,6 +31,9 @@ public final class AccountReader {
     private static final String GRANTEES =
             "SELECT DISTINCT GRANTEE, HEX(GRANTEE) FROM information_schema.USER_PRIVILEGES";
 
+    /** MariaDB has one limit of wrong passwords for all accounts, which is off at its highest value. */
+    private static final String BLOCKS_ALL_ACCOUNTS = "SELECT 0 /*M! + (@@max_password_errors < 4294967295) */";
+
     private static final List<String> HOURLY_LIMITS =
             List.of("MAX_QUERIES_PER_HOUR", "MAX_UPDATES_PER_HOUR", "MAX_CONNECTIONS_PER_HOUR");
 
@@ -50,6 +54,10 @@ public final class AccountReader {
         public Account(String user, String host, String method, Bytes passwordHash, boolean locked) {
             this(user, host, method, passwordHash, locked, AccountLimits.NONE);
         }
+
+        private Account limitedBy(AccountLimits further) {
+            return new Account(user, host, method, passwordHash, locked, limits.and(further));
+        }
     }
 
     /** Returns the accounts that can match a client named {@code user}: those with that name and the anonymous ones. */
@@ -66,6 +74,9 @@ public final class AccountReader {
                     readAccount(connection, name.user(), name.host()).ifPresent(found::add);
                 }
             }
+            boolean blocks = Jdbc.query(connection, row -> row.getBoolean(1), BLOCKS_ALL_ACCOUNTS)
+                    .contains(true);
+            found.replaceAll(account -> blocks ? account.limitedBy(AccountLimits.PASSWORD_ERRORS) : account);
             return found;
         }
     }
@@ -131,8 +142,10 @@ public final class AccountReader {
         while (tokens.advance() != SqlTokens.Kind.END) {
             if (HOURLY_LIMITS.stream().anyMatch(tokens::is)) { // The engines omit a limit that is zero.
                 limits = AccountLimits.HOURLY;
-            } else if (tokens.is("MAX_STATEMENT_TIME") && limits == AccountLimits.NONE) {
-                limits = AccountLimits.STATEMENT_TIME;
+            } else if (tokens.is("MAX_STATEMENT_TIME")) {
+                limits = limits.and(AccountLimits.STATEMENT_TIME);
+            } else if (tokens.is("FAILED_LOGIN_ATTEMPTS")) {
+                limits = limits.and(AccountLimits.PASSWORD_ERRORS);
             } else if (tokens.is("IDENTIFIED")) {
                 identified = true;
                 tokens.advance(); // BY, VIA or WITH

@@ -260,9 +260,20 @@ public abstract class SqlEngine implements MySqlAdministration {
             session.execute("SET GLOBAL innodb_strict_mode=ON");
             allowWrites(session);
             emptiedTables.announce();
+            AutoIncrementCounters.restore(access, session);
             EventStates.restore(access, session);
             session.execute("SET GLOBAL event_scheduler=ON");
         }
+    }
+
+    @Override
+    public final Optional<String> replicateLocalState() {
+        try (AdminSession session = openLeaderSession()) {
+            AutoIncrementCounters.record(session);
+        } catch (EngineException e) {
+            log.warn("cannot pass the AUTO_INCREMENT counters to the next leader: {}", e.getMessage());
+        }
+        return Optional.empty();
     }
 
     /** Takes the engine out of read-only mode. */

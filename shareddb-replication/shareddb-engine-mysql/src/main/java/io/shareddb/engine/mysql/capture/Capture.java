@@ -18,7 +18,6 @@ import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.SocketConnector;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.handshake.ClientLogin;
-import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.handshake.ClientSession;
 import io.shareddb.protocol.packet.SqlException;
 import java.io.IOException;
@@ -166,9 +165,7 @@ public final class Capture implements AutoCloseable {
     }
 
     private void login(Channel channel, EnginePosition from, List<SocketAddress> alternatives) {
-        ClientLoginConfig account =
-                ClientLoginConfig.of(config.account().user(), config.account().password());
-        ClientLogin.addTo(channel.pipeline(), account).session().whenComplete((session, failure) -> {
+        ClientLogin.addTo(channel.pipeline(), config.login()).session().whenComplete((session, failure) -> {
             if (failure == null) {
                 setUp(channel, session, from);
             } else if (EngineErrors.isConnectionLimit(failure) && !alternatives.isEmpty()) {

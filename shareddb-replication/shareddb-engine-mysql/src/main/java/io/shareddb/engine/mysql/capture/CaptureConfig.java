@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.capture;
 
-import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.history.EpochWriter;
+import io.shareddb.protocol.handshake.ClientLoginConfig;
 import java.net.SocketAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param flavor the engine's flavor
  * @param addresses the engine's addresses, in the order in which they are tried
- * @param account an account with replication privileges
+ * @param login the login of an account with replication privileges
  * @param heartbeat the interval at which an idle engine sends heartbeats; the connection times out after five intervals
  * @param maxInFlight the maximum number of batches that are being appended to the log at once
  * @param maxQueuedBytes the amount of captured but uncommitted data at which reading from the engine pauses
@@ -23,7 +23,7 @@ import java.util.List;
 public record CaptureConfig(
         MySqlFlavor flavor,
         List<SocketAddress> addresses,
-        Credentials account,
+        ClientLoginConfig login,
         Duration heartbeat,
         int maxInFlight,
         long maxQueuedBytes,
@@ -44,7 +44,7 @@ public record CaptureConfig(
         return new CaptureConfig(
                 flavor,
                 engine.addresses(),
-                engine.account(),
+                engine.login(),
                 Duration.ofSeconds(1),
                 4,
                 EpochWriter.DEFAULT_MAX_QUEUED_BYTES,

@@ -24,6 +24,9 @@ public final class ExactColumns {
     private static final Pattern FLOAT_DEFAULT =
             Pattern.compile(COLUMN + "float[^'(\\n]*? DEFAULT (?<value>'?-?\\d[\\d.e+-]*+'?)");
 
+    /** A hexadecimal literal with the first byte of a character that needs four bytes in UTF-8. */
+    private static final Pattern SUPPLEMENTARY = Pattern.compile("X'(?:(?!F[0-4])[0-9A-F]{2})*+F[0-4]");
+
     private ExactColumns() {}
 
     /** Returns the table's {@code definition} with exact literals. May wait for a write lock on the table. */
@@ -38,6 +41,17 @@ public final class ExactColumns {
                         ? "X'" + readDefault(session, from, column, "HEX(DEFAULT(v))") + "'"
                         : column.group("value"));
         return replaceValues(FLOAT_DEFAULT, sql, column -> floatDefault(session, from, column));
+    }
+
+    /** Returns whether {@code definition} has lost a character or a digit. May wait for a write lock on the table. */
+    public static boolean hasInexactLiteral(AdminSession session, String quotedTable, String definition) {
+        String exact = correct(session, quotedTable, definition);
+        return !literals(SUPPLEMENTARY, exact).equals(literals(SUPPLEMENTARY, definition))
+                || !literals(FLOAT_DEFAULT, exact).equals(literals(FLOAT_DEFAULT, definition));
+    }
+
+    private static List<String> literals(Pattern pattern, String sql) {
+        return pattern.matcher(sql).results().map(MatchResult::group).toList();
     }
 
     private static String replaceValues(Pattern pattern, String sql, Function<Matcher, String> replacement) {

@@ -96,7 +96,7 @@ public final class BulkConnection implements AutoCloseable {
      * @throws EngineException if the engine refuses the login
      */
     public static BulkConnection open(EngineAccess access) throws IOException {
-        return open(access.operatorAddress(), access.account(), Map.of());
+        return open(access.operatorAddress(), access.login());
     }
 
     /** Connects to the given server with the given account, and applies {@link InternalSessions#SETUP}. */
@@ -149,9 +149,8 @@ public final class BulkConnection implements AutoCloseable {
      * login, because an engine blocks a host that abandons too many handshakes.
      */
     public static void probe(EngineAccess access, Runnable onReply) throws IOException {
-        ClientLoginConfig login =
-                ClientLoginConfig.of(access.account().user(), access.account().password());
-        try (BulkConnection connection = open(new InetSocketAddress(access.host(), access.port()), login, onReply)) {
+        try (BulkConnection connection =
+                open(new InetSocketAddress(access.host(), access.port()), access.login(), onReply)) {
             connection.quit();
         }
     }

@@ -19,6 +19,7 @@ import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.LoadMarker;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineTls;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.NetworkPath;
@@ -214,7 +215,8 @@ public final class ExternalEngine implements MySqlProcess {
                     "cannot log in to the engine at " + config.address() + " as "
                             + config.bootstrapAccount().user() + ": "
                             + RestartMonitor.rootMessage(e)
-                            + " (check ENGINE_HOST and ENGINE_PORT, and that DB_INIT_PASS is the current password)",
+                            + " (check ENGINE_HOST and ENGINE_PORT, and that DB_INIT_PASS is the current password"
+                            + (EngineTls.isRequired(config.host()) ? "; " + EngineTls.REQUIREMENT : "") + ")",
                     e);
         }
     }
@@ -238,9 +240,14 @@ public final class ExternalEngine implements MySqlProcess {
         disconnect();
         owned = false;
         boolean startsEmpty;
+        boolean encrypted;
         try (DataSourceFactory.Connections pool = openConnections(config);
                 AdminSession session = openSession(config, pool)) {
+            encrypted = EngineTls.isUsedBy(session.connection());
             startsEmpty = claim(session);
+        } catch (SQLException e) {
+            throw new EngineException(
+                    "the engine at " + config.address() + " closed the connection: " + e.getMessage(), e);
         }
         Credentials operator = account;
         if (operator == null) {
@@ -272,7 +279,15 @@ public final class ExternalEngine implements MySqlProcess {
 
         NetworkPath path = NetworkPath.detect(address, allowedHosts.get(0));
         access = new EngineAccess(
-                address, config.port(), config.port(), Optional.empty(), path, operator, opened.dataSource(), false);
+                address,
+                config.port(),
+                config.port(),
+                Optional.empty(),
+                path,
+                operator,
+                opened.dataSource(),
+                /* managed= */ false,
+                encrypted);
         exited = exitFuture;
         alive = true;
         if (killCount.get() != killsBefore) {
@@ -281,10 +296,11 @@ public final class ExternalEngine implements MySqlProcess {
             throw new EngineException("the engine at " + config.address() + " was fenced during its setup");
         }
         log.info(
-                "external engine is ready: family={} at={} path={} empty={}",
+                "external engine is ready: family={} at={} path={} tls={} empty={}",
                 dialect.flavor().name(),
                 config.address(),
                 path,
+                encrypted,
                 startsEmpty);
         return startsEmpty;
     }

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.flavor;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.protocol.handshake.ClientLoginConfig;
 import java.math.BigInteger;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -25,6 +26,7 @@ import javax.sql.DataSource;
  * @param administration connections with that account; the caller owns and closes the data source
  * @param managed whether this operator started the engine; if not, its startup options cannot be relied upon, and other
  *     clients may be connected
+ * @param encrypted whether all connections to and from the engine must use TLS
  */
 public record EngineAccess(
         String host,
@@ -34,7 +36,8 @@ public record EngineAccess(
         NetworkPath path,
         Credentials account,
         DataSource administration,
-        boolean managed) {
+        boolean managed,
+        boolean encrypted) {
     /**
      * The name of the account that the operator creates for itself. Clients may not modify this account, and snapshots
      * omit it.
@@ -57,6 +60,11 @@ public record EngineAccess(
     /** Returns whether {@code user} is one of {@link #NODE_USERS}, in any letter case. */
     public static boolean isNodeUser(String user) {
         return NODE_USERS.stream().anyMatch(user::equalsIgnoreCase);
+    }
+
+    /** Returns the login for the operator's own connections. */
+    public ClientLoginConfig login() {
+        return ClientLoginConfig.of(account.user(), account.password()).withTls(encrypted ? EngineTls.client() : null);
     }
 
     /** Returns the address for the operator's own connections. */

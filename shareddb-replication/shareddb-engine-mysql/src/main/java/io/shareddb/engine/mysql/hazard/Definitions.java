@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.hazard;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
+import io.shareddb.engine.mysql.catalog.ExactColumns;
 import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.TableName;
@@ -107,6 +108,27 @@ final class Definitions implements AutoCloseable {
                         .map(table ->
                                 new Change(new Name(table.database(), table.name()), change.kind(), change.columns())))
                 .filter(change -> statement.changes().size() == 1 || hasAssignedColumn(change));
+    }
+
+    /** Returns the base tables that the statement itself reads, also through views. */
+    Stream<Name> baseTablesReadBy(Footprint statement) {
+        return closure(statement.sources(), source -> view(source).flatMap(query -> query.sources().stream())).stream()
+                .filter(source -> table(source).filter(TableName::isBaseTable).isPresent());
+    }
+
+    /** Returns whether the engine prints a label or a default of the table inexactly. */
+    boolean isPrintedInexactly(Name table) {
+        try {
+            String printed = String.valueOf(
+                    session.values("SHOW CREATE TABLE " + table.quoted()).get(0).get(1));
+            return ExactColumns.hasInexactLiteral(session, table.quoted(), printed);
+        } catch (EngineException e) {
+            if (!EngineErrors.CONCURRENT_DDL.contains(EngineErrors.code(e))) {
+                throw e;
+            }
+            complete = false;
+            return false;
+        }
     }
 
     /** In a join, the text does not show which table has a column. */

@@ -19,6 +19,8 @@ public record Footprint(Set<Change> changes, Set<Call> calls, Set<Name> sources,
     public enum Trait {
         /** The statement is a {@code CREATE TABLE … SELECT}. */
         FILLS_NEW_TABLE,
+        /** The statement is a {@code CREATE TABLE … SELECT} whose table is not temporary. */
+        COPIES_COLUMNS,
         /** The statement assigns {@code foreign_key_checks}. */
         SETS_KEY_CHECKS,
         /** The statement assigns {@code time_zone}. */

@@ -212,7 +212,7 @@ public final class FootprintParser {
 
     private boolean mattersWithoutObjects(Trait trait) {
         return switch (trait) {
-            case FILLS_NEW_TABLE -> false;
+            case FILLS_NEW_TABLE, COPIES_COLUMNS -> false;
             case SETS_KEY_CHECKS -> origin == Origin.PROGRAM;
             case SETS_ZONE, SETS_PRECISION, SETS_ENGINE, TAKES_DEFAULT_ENGINE, PREPARES_WITH_DEFAULT_ENGINE -> true;
         };
@@ -319,11 +319,15 @@ public final class FootprintParser {
             skip();
         }
         if (is("TABLE")) {
+            boolean temporary = previousKeyword.equals("TEMPORARY");
             while (!is(";") && !is("SELECT") && !(is("VALUES") && tokens.isSymbol('('))) {
                 skip();
             }
             if (!is(";")) {
                 traits.add(Trait.FILLS_NEW_TABLE);
+                if (!temporary) {
+                    traits.add(Trait.COPIES_COLUMNS);
+                }
             }
         } else if (is("EVENT")) { // The scheduler will run the body without the proxy.
             do {

@@ -36,6 +36,9 @@ public final class HazardCheck {
         /** MariaDB commits the function's changes when it drops the unfinished table, but discards their events. */
         FUNCTION_FILLS_NEW_TABLE("if CREATE TABLE ... SELECT fails, MariaDB keeps a function's changes of %s without"
                 + " logging them; use CREATE TABLE and INSERT ... SELECT"),
+        /** The binlog has the new table's definition as {@code SHOW CREATE TABLE} prints it. */
+        INEXACT_COLUMN("%s has an emoji in a label or a default, or a FLOAT default of more than six digits, which"
+                + " followers would lose in CREATE TABLE ... SELECT; use CREATE TABLE ... LIKE and INSERT ... SELECT"),
         /** Consecutive rows of a table share one event, which has the flag of its first row. */
         SWITCHED_KEY_CHECKS("a trigger or a function sets foreign_key_checks and changes %s, but the binlog does not"
                 + " record that variable for each row; set it outside the statement"),
@@ -143,6 +146,7 @@ public final class HazardCheck {
             List<Finding> findings = Stream.of(
                             finding.or(() -> check.inStoredTimes(all)),
                             check.inStoredDivisions(all),
+                            check.inCopiedColumns(all),
                             check.inNewTables(all))
                     .flatMap(Optional::stream)
                     .toList();
@@ -174,6 +178,15 @@ public final class HazardCheck {
                 || (!definitions.isMariaDb() && anyHas(all, Trait.PREPARES_WITH_DEFAULT_ENGINE));
         Hazard hazard = anyHas(all, Trait.SETS_ENGINE) ? Hazard.SWITCHED_ENGINE : Hazard.SESSION_ENGINE;
         return takesDefault ? Optional.of(new Finding(hazard, Optional.empty())) : Optional.empty();
+    }
+
+    private Optional<Finding> inCopiedColumns(Set<Footprint> all) {
+        return all.stream()
+                .filter(statement -> statement.has(Trait.COPIES_COLUMNS))
+                .flatMap(definitions::baseTablesReadBy)
+                .filter(definitions::isPrintedInexactly)
+                .findFirst()
+                .map(table -> new Finding(Hazard.INEXACT_COLUMN, table));
     }
 
     private static boolean anyHas(Set<Footprint> statements, Trait trait) {

@@ -258,7 +258,8 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 NetworkPath.LOCAL,
                 operator,
                 opened.dataSource(),
-                true);
+                /* managed= */ true,
+                /* encrypted= */ false);
     }
 
     /**

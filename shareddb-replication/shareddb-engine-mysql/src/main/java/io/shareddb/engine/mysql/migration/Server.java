@@ -5,14 +5,13 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.flavor.EngineTls;
 import io.shareddb.engine.spi.LiveImport.Endpoint;
 import io.shareddb.protocol.auth.AuthenticationException;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
@@ -69,24 +68,17 @@ class Server implements Catalog.TextQueries, AutoCloseable {
         }
         boolean local = address.getAddress().isLoopbackAddress();
         try {
-            return BulkConnection.open(address, local ? plain : plain.withTls(unverified()));
+            return BulkConnection.open(address, local ? plain : plain.withTls(EngineTls.client()));
         } catch (EngineException first) { // A local server may require TLS, and a remote one may lack it.
             if (local || first.getCause() instanceof AuthenticationException) {
                 try {
-                    return BulkConnection.open(address, local ? plain.withTls(unverified()) : plain);
+                    return BulkConnection.open(address, local ? plain.withTls(EngineTls.client()) : plain);
                 } catch (EngineException second) {
                     throw second.getCause() instanceof SqlException ? second : first;
                 }
             }
             throw first;
         }
-    }
-
-    private static SslContext unverified() throws IOException {
-        return SslContextBuilder.forClient()
-                .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                .endpointIdentificationAlgorithm(null)
-                .build();
     }
 
     private static SslContext verifying(Endpoint server) {

@@ -10,6 +10,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.shareddb.engine.Credentials;
@@ -23,6 +25,7 @@ import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.io.SilenceLimit;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.tls.CertificateIssuer;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.capability.Capabilities;
@@ -44,8 +47,10 @@ import io.shareddb.protocol.wire.SequenceCounter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +67,7 @@ import org.slf4j.LoggerFactory;
 public final class BinlogServer implements AutoCloseable {
     private static final int SECRET_BYTES = 16;
     private static final int MAX_COMMAND_BYTES = 1 << 20;
+    private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(3650);
 
     private final RelayConfig config;
     private final RelayDialect dialect;
@@ -69,6 +75,7 @@ public final class BinlogServer implements AutoCloseable {
     private final ReplicaProgress progress;
     private final SecureRandom random;
     private final Credentials account;
+    private final @Nullable SslContext tls;
     private final AuthWorker authWorker = new AuthWorker(Runnable::run); // no method here needs an RSA key
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel server;
@@ -101,6 +108,7 @@ public final class BinlogServer implements AutoCloseable {
         this.progress = progress;
         this.random = random;
         this.account = new Credentials("relay-" + randomHex(4), randomHex(SECRET_BYTES));
+        this.tls = config.encrypted() ? createTlsContext() : null;
         var bind = new ServerBootstrap()
                 .group(group)
                 .channel(EventLoops.serverChannel(group))
@@ -121,6 +129,15 @@ public final class BinlogServer implements AutoCloseable {
         this.server = bind.channel();
     }
 
+    /** The engine does not verify the certificate, so a temporary one suffices. */
+    private static SslContext createTlsContext() throws IOException {
+        KeyPair keys = CertificateIssuer.generateKeyPair();
+        Instant now = Instant.now();
+        var content = new CertificateIssuer.Content("relay", List.of(), now, now.plus(CERTIFICATE_LIFETIME));
+        return SslContextBuilder.forServer(keys.getPrivate(), CertificateIssuer.selfSigned(keys, content))
+                .build();
+    }
+
     private String randomHex(int bytes) {
         byte[] content = new byte[bytes];
         random.nextBytes(content);
@@ -130,7 +147,7 @@ public final class BinlogServer implements AutoCloseable {
     /** Returns the address and the account with which the engine connects. */
     public RelayAddress address() {
         InetSocketAddress bound = (InetSocketAddress) server.localAddress();
-        return new RelayAddress(config.host(), bound.getPort(), account);
+        return new RelayAddress(config.host(), bound.getPort(), account, config.encrypted());
     }
 
     /** Returns the sequence number of the last transaction that was sent to the engine, or 0 if there is none. */
@@ -147,6 +164,7 @@ public final class BinlogServer implements AutoCloseable {
         channels.add(channel);
         ServerLoginConfig login = ServerLoginConfig.of(dialect.greetingVersion(), connectionIds.incrementAndGet());
         login = login.withDefaultMethod(dialect.authMethod())
+                .withTls(tls)
                 .withCapabilities(login.capabilities().without(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK));
         ServerLogin.addTo(channel.pipeline(), login, new SingleAccountAuthenticator(), authWorker, random)
                 .session()
@@ -193,7 +211,7 @@ public final class BinlogServer implements AutoCloseable {
         @Override
         public CompletionStage<Optional<Credential>> credential(LoginAttempt attempt) {
             return CompletableFuture.completedFuture(
-                    attempt.user().equals(account.user())
+                    attempt.user().equals(account.user()) && attempt.encrypted() == config.encrypted()
                             ? Optional.of(new Credential.PlainPassword(account.password()))
                             : Optional.empty());
         }

@@ -1,10 +1,13 @@
 package io.shareddb.engine.mysql.sql;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Rewrites the {@code GRANT} and {@code REVOKE} statements that MariaDB logs incorrectly (observed with 11.4.5).
@@ -37,7 +40,10 @@ public final class Grants {
      */
     public static String rewrite(String sql, boolean backslashEscapes, UnaryOperator<String> toLiteral) {
         String validated = withoutMisplacedPrivileges(sql, backslashEscapes);
-        return expandCurrentUser(splitByAccount(validated, backslashEscapes), backslashEscapes, toLiteral);
+        return expandCurrentUser(
+                splitByAccount(splitByColumn(validated, backslashEscapes), backslashEscapes),
+                backslashEscapes,
+                toLiteral);
     }
 
     /**
@@ -62,6 +68,61 @@ public final class Grants {
             }
         }
         return out.append(sql, copied, sql.length()).toString();
+    }
+
+    /**
+     * Splits each {@code REVOKE} into one statement per column, and one for the table's own privileges. A statement
+     * that fails for one column has revoked the rest, but is not logged.
+     */
+    private static String splitByColumn(String sql, boolean backslashEscapes) {
+        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        StringBuilder out = new StringBuilder(sql.length());
+        int copied = 0;
+        for (int from = 0; from < tokens.size(); from = tokens.endOfStatement(from) + 1) {
+            int end = tokens.endOfStatement(from);
+            int verb = tokens.find(from, end, Set.of("REVOKE"));
+            int on = tokens.find(verb, end, Set.of("ON"));
+            List<String> parts =
+                    on < end && !tokens.isSymbol(verb - 1, '.') ? byColumn(tokens, verb + 1, on) : List.of();
+            if (parts.size() < 2) {
+                continue;
+            }
+            out.append(sql, copied, tokens.get(verb).begin()).append("IF TRUE THEN ");
+            for (String privileges : parts) {
+                out.append("REVOKE ").append(privileges).append(' ');
+                out.append(tokens.withoutComments(on, end)).append("; ");
+                TextTooLargeException.check(out);
+            }
+            out.append("END IF");
+            copied = tokens.endOffset(verb, end);
+        }
+        return out.append(sql, copied, sql.length()).toString();
+    }
+
+    /** Groups a list of privileges by column. Those of the table come last, because they also apply to its columns. */
+    private static List<String> byColumn(StatementTokens tokens, int from, int to) {
+        Map<String, List<String>> ofColumns = new LinkedHashMap<>();
+        List<String> ofTable = new ArrayList<>();
+        for (int item = from; item < to; item = tokens.endOfItem(item) + 1) {
+            int end = Math.min(to, tokens.endOfItem(item));
+            if (!tokens.isSymbol(item + 1, '(')) {
+                ofTable.add(tokens.withoutComments(item, end));
+                continue;
+            }
+            if (tokens.closingParenthesis(item + 1) != end - 1) {
+                return List.of(); // The engine reports the syntax error.
+            }
+            for (int column = item + 2; column < end - 1; column = tokens.endOfItem(column) + 1) {
+                ofColumns
+                        .computeIfAbsent(tokens.get(column).upper(), name -> new ArrayList<>())
+                        .add(tokens.text(item, item + 1) + " ("
+                                + tokens.withoutComments(column, tokens.endOfItem(column)) + ")");
+            }
+        }
+        return Stream.concat(ofColumns.values().stream(), Stream.of(ofTable))
+                .filter(privileges -> !privileges.isEmpty())
+                .map(privileges -> String.join(", ", privileges))
+                .toList();
     }
 
     /**

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.EventLoopGroup;
-import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.LeadershipListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.EventLoops;
+import io.shareddb.protocol.handshake.ClientLoginConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,7 +57,7 @@ class CaptureTest {
                 IntStream.of(ports)
                         .<SocketAddress>mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .toList(),
-                new Credentials("someone", "secret"),
+                ClientLoginConfig.of("someone", "secret"),
                 Duration.ofSeconds(1),
                 2,
                 1 << 20,

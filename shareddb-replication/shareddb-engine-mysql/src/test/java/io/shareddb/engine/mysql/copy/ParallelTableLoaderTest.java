@@ -27,6 +27,7 @@ class ParallelTableLoaderTest {
                 NetworkPath.DIRECT,
                 new Credentials("user", "password"),
                 new MysqlDataSource(),
+                false,
                 false);
         try (ParallelTableLoader loader =
                 new ParallelTableLoader(neverContacted, new OutOfMemoryDialect(), new ProgressMeter())) {

@@ -48,7 +48,8 @@ class BinlogServerTest {
     void start() throws Exception {
         fixture = new ReplicationFixture(directory, new MariaDbFlavor());
         relay = fixture.relay(
-                new RelayConfig("127.0.0.1", 0, 1 << 20, 256 << 10, Duration.ofMillis(200)), new AppliedAtOnce() {
+                new RelayConfig("127.0.0.1", 0, 1 << 20, 256 << 10, Duration.ofMillis(200), false),
+                new AppliedAtOnce() {
                     @Override
                     public boolean awaitApplied(EnginePosition position, Duration timeout) {
                         awaitedPositions.add(position.text());

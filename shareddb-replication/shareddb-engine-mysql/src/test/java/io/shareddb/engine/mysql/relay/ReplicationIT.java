@@ -56,7 +56,7 @@ class ReplicationIT {
             TestEngine follower = fixture.engine(directory.resolve("b"));
             Capture capture = fixture.promote(leader, 1);
             BinlogServer relay =
-                    fixture.relay(new RelayConfig("127.0.0.1", 0, 20_000, 1 << 20, Duration.ofSeconds(10)));
+                    fixture.relay(new RelayConfig("127.0.0.1", 0, 20_000, 1 << 20, Duration.ofSeconds(10), false));
             fixture.follow(follower, relay);
             writeEverything(leader);
             fixture.awaitApplied(follower);
@@ -502,7 +502,7 @@ class ReplicationIT {
             fixture.promote(leader, 1);
             run(leader, "CREATE DATABASE shop", "CREATE DATABASE shop2", "CREATE DATABASE shop3");
             BinlogServer relay =
-                    fixture.relay(new RelayConfig("127.0.0.1", 0, 1 << 20, 1 << 20, Duration.ofMillis(300)));
+                    fixture.relay(new RelayConfig("127.0.0.1", 0, 1 << 20, 1 << 20, Duration.ofMillis(300), false));
             if (EngineUnderTest.isMySql()) { // MySQL needs a real errant transaction
                 follower.execute("SET GLOBAL super_read_only=0", "SET sql_log_bin=1", "CREATE DATABASE errant");
             }

@@ -36,7 +36,7 @@ public final class PostgresRestores implements RestoreEngine {
     private static final List<String> CHANGES = List.of("Replace all databases and roles");
     private static final List<String> WARNINGS = List.of(
             "Roles and passwords also return to the earlier state. API tokens, secrets and the audit log are kept.",
-            "Every engine restarts, which ends the open transactions and empties unlogged tables.");
+            "Every engine restarts, which ends the open transactions.");
 
     private final Cluster cluster;
 

@@ -56,6 +56,8 @@ final class PostgresEngine implements RelayEngine {
 
     private static final Duration RESTART_POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration SLOT_COPY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CONVERSION_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration CONVERSION_WAIT = Duration.ofSeconds(2);
 
     /** The time after which a flushed part of a record no longer waits for the engine to flush the rest by itself. */
     private static final Duration FLUSH_PATIENCE = Duration.ofMillis(100);
@@ -90,6 +92,10 @@ final class PostgresEngine implements RelayEngine {
     private WalPosition copiedPosition = WalPosition.EMPTY; // Guarded by slotLock.
     private long copyDueNanos = System.nanoTime(); // Guarded by slotLock.
     private volatile @Nullable Primary primary;
+
+    private final Executor converter = WorkerPools.create(1, WorkerPools.UNBOUNDED, "shareddb-unlogged");
+    private volatile CompletableFuture<Boolean> conversion = CompletableFuture.completedFuture(true);
+    private volatile long conversionDueNanos = System.nanoTime();
 
     private record Primary(WalCapture capture, SlotRecorder slots) {}
 
@@ -445,6 +451,9 @@ final class PostgresEngine implements RelayEngine {
         if (server != null && slotsQueued.compareAndSet(false, true)) {
             slotThread.execute(this::syncSlots);
         }
+        if (primary().isPresent() && conversion.isDone() && System.nanoTime() - conversionDueNanos >= 0) {
+            var unused = convertUnloggedRelations();
+        }
         try {
             server().ifPresent(running -> running.unblockReplay(committed.end()));
             dropUnusedSlot();
@@ -525,6 +534,24 @@ final class PostgresEngine implements RelayEngine {
     public void prepareToClose() {
         primary().ifPresent(current -> slotThread.execute(() -> current.slots().update(true)));
         checkpoint();
+    }
+
+    @Override
+    public Optional<String> replicateLocalState() {
+        boolean converted = convertUnloggedRelations()
+                .completeOnTimeout(false, CONVERSION_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        return converted
+                ? Optional.empty()
+                : Optional.of("all unlogged tables are logged (this node's log names them)");
+    }
+
+    /** Starts a conversion in the background. Its result tells whether no unlogged relation remains. */
+    private CompletableFuture<Boolean> convertUnloggedRelations() {
+        conversionDueNanos = System.nanoTime() + CONVERSION_INTERVAL.toNanos();
+        conversion =
+                CompletableFuture.supplyAsync(() -> new UnloggedRelations(running(), home.data()).convert(), converter);
+        return conversion.exceptionally(failure -> false);
     }
 
     /** Requests an immediate checkpoint, and waits a few seconds for it. A slower checkpoint continues. */

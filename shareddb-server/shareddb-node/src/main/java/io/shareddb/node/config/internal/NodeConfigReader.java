@@ -212,7 +212,7 @@ final class NodeConfigReader {
                 reader.list(Setting.PROXY_PROTOCOL_FROM, NodeConfigReader::allowedClient),
                 clientApplication(reader),
                 reader.flag(Setting.LOGIN_ON_LEADER_ONLY),
-                reader.text(Setting.REPLICA_SET_NAME),
+                reader.text(Setting.REPLICA_SET_NAME).equals("off") ? "" : reader.text(Setting.REPLICA_SET_NAME),
                 Consistency.of(reader.choice(Setting.READ_CONSISTENCY)).orElse(Consistency.STRONG),
                 reader.choice(Setting.STALE_READS).equals("allow"),
                 reader.duration(Setting.LEADER_WAIT, Duration.ZERO, Duration.ofMinutes(10)),

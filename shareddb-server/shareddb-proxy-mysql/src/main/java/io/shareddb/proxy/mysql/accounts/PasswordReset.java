@@ -23,9 +23,10 @@ public final class PasswordReset {
                     "cannot reset the password of " + user + ": the cluster administers its engines with this account");
         }
         EngineAccess access = engine.access();
+        AdminPoolFactory pools = access.managed() ? new AdminPoolFactory() : AdminPoolFactory.forExternalEngines();
         // Open a new connection, because only new connections write with the server ID of the current epoch.
         try (DataSourceFactory.Connections newConnections =
-                        new AdminPoolFactory().open(access.host(), access.operatorPort(), access.account());
+                        pools.open(access.host(), access.operatorPort(), access.account());
                 AdminSession session = AdminSession.open(newConnections.dataSource())) {
             return apply(session, user, host, password);
         }

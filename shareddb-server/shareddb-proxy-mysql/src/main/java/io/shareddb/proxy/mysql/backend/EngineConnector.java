@@ -3,20 +3,24 @@ package io.shareddb.proxy.mysql.backend;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineTls;
 import io.shareddb.log.io.Failures;
 import io.shareddb.protocol.auth.LoginSecret;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,8 @@ public final class EngineConnector {
      * on the Unix socket, and each rejection adds a line to the engine's log.
      */
     private static final long FALLBACK_TTL_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private static final Pattern TLS_REQUIREMENT = Pattern.compile(" REQUIRE (SSL|X509|ISSUER|SUBJECT|CIPHER)\\b");
 
     private final Map<Accounts.Account, Long> fallbackRouteSinceNanos = new ConcurrentHashMap<>();
     private final Map<Accounts.Account, Long> requiresTlsSinceNanos = new ConcurrentHashMap<>();
@@ -57,17 +63,47 @@ public final class EngineConnector {
         List<EngineRoute> routes = EngineRoute.of(login.principal(), engine);
         List<EngineRoute> fallbackRoute = routes.subList(routes.size() - 1, routes.size());
         Accounts.Account account = login.principal().account();
+        // An engine may count each failed attempt, so such an account gets only one.
+        List<EngineRoute> candidates =
+                account.limits().concernsLogins() || isRecent(fallbackRouteSinceNanos.get(account))
+                        ? fallbackRoute
+                        : routes;
         boolean encrypted = login.principal().encrypted();
         Attempt plain = new Attempt(loop, login, database, route, null);
-        CompletionStage<Backend> connection = encrypted && isRecent(requiresTlsSinceNanos.get(account))
-                ? connect(plain.withTls(), fallbackRoute)
-                : connect(plain, isRecent(fallbackRouteSinceNanos.get(account)) ? fallbackRoute : routes)
-                        .exceptionallyCompose(failure -> encrypted && isAccessDenied(Failures.unwrap(failure))
-                                ? retryWithTls(plain, fallbackRoute, Failures.unwrap(failure))
-                                : CompletableFuture.failedFuture(Failures.unwrap(failure)));
+        CompletionStage<Backend> connection;
+        if (engine.encrypted()) {
+            connection = connect(plain.withTls(), candidates)
+                    .thenCompose(backend -> checkTlsRequirement(backend, login.principal()));
+        } else if (encrypted && isRecent(requiresTlsSinceNanos.get(account))) {
+            connection = connect(plain.withTls(), fallbackRoute);
+        } else {
+            connection = connect(plain, candidates)
+                    .exceptionallyCompose(failure -> encrypted && isAccessDenied(Failures.unwrap(failure))
+                            ? retryWithTls(plain, fallbackRoute, Failures.unwrap(failure))
+                            : CompletableFuture.failedFuture(Failures.unwrap(failure)));
+        }
         return connection.thenApply(backend -> {
             backend.transferTo(owner);
             return backend;
+        });
+    }
+
+    /** Enforces {@code REQUIRE SSL}, for which the engine sees only the TLS of this node's own connection. */
+    private static CompletionStage<Backend> checkTlsRequirement(Backend backend, SessionLogin.Principal client) {
+        if (client.encrypted() || EngineAccess.isNodeUser(client.account().user())) {
+            return CompletableFuture.completedFuture(backend);
+        }
+        return InternalQuery.run(backend, "SHOW CREATE USER CURRENT_USER()").thenCompose(answer -> {
+            if (answer.value().filter(TLS_REQUIREMENT.asPredicate().negate()).isPresent()) {
+                return CompletableFuture.completedFuture(backend);
+            }
+            backend.close();
+            ErrPacket denial = ProxyErrors.accessDenied(
+                    client.account().user(), client.address().getHostAddress(), /* usingPassword= */ true);
+            return CompletableFuture.failedFuture(
+                    answer.isLost()
+                            ? new IOException("the engine connection was lost while its account was being verified")
+                            : new SqlException(answer.error().orElse(denial)));
         });
     }
 
@@ -109,7 +145,7 @@ public final class EngineConnector {
             Backend.Route route,
             @Nullable SslContext tls) {
         Attempt withTls() {
-            return new Attempt(loop, login, database, route, EngineTls.CLIENT);
+            return new Attempt(loop, login, database, route, EngineTls.client());
         }
     }
 

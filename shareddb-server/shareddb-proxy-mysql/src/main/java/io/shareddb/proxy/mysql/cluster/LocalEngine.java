@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param operator the cluster's own account on the engine; empty if the node has no engine
  * @param flavor the flavor, which defines how sessions are set up, awaited and killed, and which statements are
  *     rejected
+ * @param encrypted whether all connections must use TLS
  */
 public record LocalEngine(
         String host,
@@ -27,7 +28,20 @@ public record LocalEngine(
         NetworkPath path,
         String version,
         Optional<Credentials> operator,
-        MySqlFlavor flavor) {
+        MySqlFlavor flavor,
+        boolean encrypted) {
+    /** Describes an engine that needs no TLS. */
+    public LocalEngine(
+            String host,
+            int port,
+            Optional<Path> socket,
+            NetworkPath path,
+            String version,
+            Optional<Credentials> operator,
+            MySqlFlavor flavor) {
+        this(host, port, socket, path, version, operator, flavor, false);
+    }
+
     /** Returns the engine's TCP address. */
     public InetSocketAddress address() {
         return new InetSocketAddress(host, port);

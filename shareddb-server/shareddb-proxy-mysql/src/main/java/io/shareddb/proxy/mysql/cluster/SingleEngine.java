@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.flavor.EngineTls;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
@@ -61,14 +62,18 @@ public final class SingleEngine implements ClusterAccess, Topology, CommitGate {
     public static SingleEngine probe(String host, int port, Credentials account, Optional<StatementListener> listener)
             throws IOException {
         String address = NetUtil.toSocketAddressString(host, port);
-        String url = "jdbc:mysql://" + address + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true"
-                + "&connectTimeout=5000&socketTimeout=5000";
+        String url = "jdbc:mysql://" + address + "/?sslMode=" + EngineTls.sslMode(host)
+                + "&allowPublicKeyRetrieval=true" + "&connectTimeout=5000&socketTimeout=5000";
         String version;
+        boolean encrypted;
         try (Connection connection = DriverManager.getConnection(url, account.user(), account.password())) {
             version = Jdbc.query(connection, row -> row.getString(1), "SELECT VERSION()")
                     .get(0);
+            encrypted = EngineTls.isUsedBy(connection);
         } catch (SQLException e) {
-            throw new IOException("cannot log in to " + address + " as " + account.user() + ": " + rootMessage(e), e);
+            String advice = EngineTls.isRequired(host) ? " (" + EngineTls.REQUIREMENT + ")" : "";
+            throw new IOException(
+                    "cannot log in to " + address + " as " + account.user() + ": " + rootMessage(e) + advice, e);
         }
         MySqlFlavor flavor = ManagedEngine.flavors().stream()
                 .filter(candidate -> candidate.product().equals(version.contains("MariaDB") ? "MariaDB" : "MySQL"))
@@ -77,7 +82,14 @@ public final class SingleEngine implements ClusterAccess, Topology, CommitGate {
         String greeting = flavor.sessions().greetingVersion(version);
         return new SingleEngine(
                 new LocalEngine(
-                        host, port, Optional.empty(), NetworkPath.DIRECT, greeting, Optional.of(account), flavor),
+                        host,
+                        port,
+                        Optional.empty(),
+                        NetworkPath.DIRECT,
+                        greeting,
+                        Optional.of(account),
+                        flavor,
+                        encrypted),
                 listener);
     }
 

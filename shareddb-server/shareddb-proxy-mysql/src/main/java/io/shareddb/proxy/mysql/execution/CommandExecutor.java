@@ -103,6 +103,10 @@ public final class CommandExecutor implements Backend.Owner {
                 shared.watermark());
     }
 
+    public WrongPasswords wrongPasswords() {
+        return new WrongPasswords(session, shared.connector());
+    }
+
     public CurrentExecution active() {
         return active;
     }

@@ -221,6 +221,16 @@ final class HandshakeHandler implements Authenticator {
     }
 
     @Override
+    public CompletionStage<ErrPacket> reject(LoginAttempt attempt) {
+        ErrPacket denial = Authenticator.accessDenied(attempt);
+        Accounts.Entry found = entry;
+        // Programs try an empty password first, which MariaDB does not count either.
+        return found == null || !attempt.passwordGiven()
+                ? CompletableFuture.completedFuture(denial)
+                : Objects.requireNonNull(session).starter().reject(found.account(), address(attempt), denial);
+    }
+
+    @Override
     public CompletionStage<?> awaitVerdict(LoginAttempt attempt, boolean correct) {
         return limitsGuesses
                 ? Objects.requireNonNull(session).starter().awaitVerdict(address(attempt), attempt.user(), correct)

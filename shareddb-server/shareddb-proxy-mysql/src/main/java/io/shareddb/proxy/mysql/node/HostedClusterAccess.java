@@ -160,7 +160,8 @@ final class HostedClusterAccess implements ClusterAccess {
                         access.path(),
                         engine.flavor().sessions().greetingVersion(server.version()),
                         Optional.of(access.account()),
-                        engine.flavor())));
+                        engine.flavor(),
+                        access.encrypted())));
     }
 
     @Override

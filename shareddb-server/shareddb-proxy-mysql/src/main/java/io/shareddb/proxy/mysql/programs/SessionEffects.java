@@ -38,6 +38,10 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
     private static final Pattern UNREPORTED_OBJECT =
             Pattern.compile("(?i)\\b(?:CREATE|REPLACE)\\s++TEMPORARY\\b|\\bPACKAGE\\s++BODY\\b");
 
+    /** Dynamic SQL that is not one literal may come from a table or an argument, and can leave any state. */
+    private static final Pattern COMPUTED_SQL = Pattern.compile(
+            "(?i)\\b(?:EXECUTE\\s++IMMEDIATE|PREPARE\\s++\\S{1,200}+\\s++FROM)\\b(?!\\s*+(?:'[^']*+')++\\s*+(?:;|USING\\b|$))");
+
     /** The scope alone suffices after {@code SET}, because dynamic SQL may append the rest. */
     private static final Pattern GLOBAL_ASSIGNMENT =
             Pattern.compile("(?i)\\bSET(?:\\s|/\\*[^*]{0,200}+\\*/){0,200}+(?:@@)?(?:GLOBAL|PERSIST(?:_ONLY)?)\\b"
@@ -82,7 +86,8 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
             }
         }
         if (UNREPORTED_ASSIGNMENT.matcher(body).find()
-                || UNREPORTED_OBJECT.matcher(body).find()) {
+                || UNREPORTED_OBJECT.matcher(body).find()
+                || COMPUTED_SQL.matcher(body).find()) {
             traits.add(Trait.UNTRACEABLE);
         }
         if (ASSIGNMENT

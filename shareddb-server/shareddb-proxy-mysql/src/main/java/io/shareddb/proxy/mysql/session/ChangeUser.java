@@ -15,6 +15,7 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.handshake.AuthMoreData;
 import io.shareddb.protocol.handshake.AuthSwitchRequest;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
@@ -195,8 +196,12 @@ final class ChangeUser {
     private void onVerified(@Nullable AuthStep step, boolean usedPassword) {
         Accounts.Entry account = entry;
         if (step == null || step.verdict() == AuthStep.Verdict.REJECT || account == null) {
-            session.client()
-                    .refuseAndClose(ProxyErrors.accessDenied(user, address().getHostAddress(), usedPassword));
+            ErrPacket denial = ProxyErrors.accessDenied(user, address().getHostAddress(), usedPassword);
+            if (account == null || !usedPassword) {
+                session.client().refuseAndClose(denial);
+            } else {
+                starter.reject(account.account(), address(), denial).thenAccept(session.client()::refuseAndClose);
+            }
             return;
         }
         int sequence = (session.client().commands().lastSequence() + 1) & 0xff;

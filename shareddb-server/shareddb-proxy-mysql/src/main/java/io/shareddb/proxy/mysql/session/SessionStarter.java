@@ -1,11 +1,12 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.handshake.LoginAttempt;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.PeerLogin;
@@ -72,6 +73,15 @@ public final class SessionStarter {
         };
         session.channel().eventLoop().schedule(release, delay.toMillis(), TimeUnit.MILLISECONDS);
         return due;
+    }
+
+    /**
+     * Lets the leader's engine count a wrong password.
+     *
+     * @return the error for the client, on the event loop; {@code denial} unless the account is blocked
+     */
+    public CompletionStage<ErrPacket> reject(Accounts.Account account, InetAddress address, ErrPacket denial) {
+        return executor.wrongPasswords().report(account, address).thenApply(blocked -> blocked.orElse(denial));
     }
 
     /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
@@ -174,11 +184,7 @@ public final class SessionStarter {
         session.login().ifPresent(login -> state.characterSet(CharacterSet.ofCollation(login.collation())));
         state.position().advanceMinSeq(Math.max(session.cluster().history().committedSeq(), watermark.seenSeq()));
         state.variables().database(database);
-        if (session.account()
-                .filter(account -> account.limits() == AccountLimits.HOURLY)
-                .isPresent()) {
-            state.markMetered();
-        }
+        session.account().ifPresent(account -> state.limits(account.limits()));
         if (session.isReadOnly()) {
             // Reader backends are read-only anyway.
             state.variables()

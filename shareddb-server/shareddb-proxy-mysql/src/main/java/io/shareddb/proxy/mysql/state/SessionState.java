@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.state;
 
 import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.engine.spi.AccountLimits;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
@@ -44,7 +45,8 @@ public final class SessionState {
     private @Nullable List<TextRow> savedWarnings; // Null until they are read, and empty if that has failed.
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
-    private boolean metered;
+    private AccountLimits limits = AccountLimits.NONE;
+    private boolean mayLoadInBulk;
     private boolean hiddenState;
     private boolean knowsConnectionId;
     private boolean peerSetting;
@@ -89,16 +91,25 @@ public final class SessionState {
 
     /** Returns whether the session must occupy one of its account's limited connections on the leader. */
     public boolean holdsLeaderConnection() {
-        return metered || (loginDefaults != null && loginDefaults.limitsConnections());
+        return limits.concernsLogins() || (loginDefaults != null && loginDefaults.limitsConnections());
     }
 
     /** Returns whether the account has limits per hour. Only one engine can count the whole cluster's use. */
     public boolean isMetered() {
-        return metered;
+        return limits == AccountLimits.HOURLY;
     }
 
-    public void markMetered() {
-        metered = true;
+    public void limits(AccountLimits ofAccount) {
+        limits = ofAccount;
+    }
+
+    /** Returns whether a statement that {@link #variables} does not record may have assigned {@code unique_checks}. */
+    public boolean mayLoadInBulk() {
+        return mayLoadInBulk;
+    }
+
+    public void markMayLoadInBulk() {
+        mayLoadInBulk = true;
     }
 
     public SessionSettings variables() {

@@ -391,6 +391,11 @@ public final class ProxyErrors {
         return error.number() == 1045 || error.number() == 3118 || error.number() == 4151 || error.number() == 1862;
     }
 
+    /** Returns whether MariaDB or MySQL has blocked the account after too many wrong passwords. */
+    public static boolean isAccountBlocked(ErrPacket error) {
+        return error.number() == 4150 || error.number() == 3955;
+    }
+
     /** Returns whether the account has reached its connection limit. */
     public static boolean isAccountLimit(ErrPacket error) {
         return error.number() == 1203 || error.number() == 1226;

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the detection of {@code SET GLOBAL} in stored and dynamic code, which no engine reports. */
@@ -107,5 +108,16 @@ class GlobalAssignmentTest {
         assertThat(maySetGlobals("INSERT INTO t VALUES (1)")).isFalse();
         assertThat(maySetGlobals("EXECUTE s")).isTrue();
         assertThat(maySetGlobals("CALL run_variable()")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            EXECUTE IMMEDIATE query                               | true
+            PREPARE s FROM CONCAT('SELECT ', columns); EXECUTE s  | true
+            EXECUTE IMMEDIATE 'SELECT ''a'', ?' USING n; DO 1     | false
+            PREPARE s FROM 'SELECT 1'                             | false
+            """)
+    void computedSqlMayLeaveAnyState(String body, boolean expected) {
+        assertThat(effectsOf(body).has(Trait.UNTRACEABLE)).isEqualTo(expected);
     }
 }

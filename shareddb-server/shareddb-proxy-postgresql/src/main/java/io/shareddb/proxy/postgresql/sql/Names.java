@@ -39,6 +39,12 @@ public final class Names {
         return count < MAX_NAMES;
     }
 
+    /** Returns false only if the statement certainly lacks {@code word}, which is in lower case. */
+    boolean mayContain(String word) {
+        int hash = new Token(Token.Kind.WORD, word, 0, word.length()).nameHash();
+        return !isComplete() || Arrays.stream(hashes, 0, count).anyMatch(found -> found == hash);
+    }
+
     int count() {
         return count;
     }

@@ -28,8 +28,10 @@ public final class Rewrites {
         boolean dumpedRole =
                 !syntax.superuser() && DUMPED_ROLE.matcher(sql.text()).lookingAt();
         boolean mayBeAsynchronous = sql.has(Effect.EXPOSES_COMMITS) && !sql.has(Effect.DEFINES) && syntax.asciiSafe();
+        boolean mayBeUnlogged = sql.has(Effect.WRITES) && sql.names().mayContain("unlogged") && syntax.asciiSafe();
         if (!dumpedRole
                 && !mayBeAsynchronous
+                && !mayBeUnlogged
                 && !sql.has(Effect.SUBSCRIBES)
                 && !DATABASES.matcher(sql.text()).lookingAt()) {
             return body;
@@ -37,6 +39,9 @@ public final class Rewrites {
         String all = new String(body, ISO_8859_1);
         int end = all.indexOf(0, start);
         String text = all.substring(start, end);
+        if (mayBeUnlogged) {
+            text = keepLogged(text, syntax);
+        }
         if (sql.has(Effect.SUBSCRIBES)) {
             text = subscribeSynchronously(text, syntax);
         } else if (dumpedRole) {
@@ -48,6 +53,28 @@ public final class Rewrites {
         }
         byte[] changed = (all.substring(0, start) + text + all.substring(end)).getBytes(ISO_8859_1);
         return Arrays.equals(changed, body) ? body : changed;
+    }
+
+    /** Removes the requests for unlogged relations, whose content no other node would get. Keeps all offsets. */
+    private static String keepLogged(String text, Classifier.Syntax syntax) {
+        Lexer lexer = new Lexer(text.getBytes(ISO_8859_1), 0, text.length(), syntax.backslashEscapes());
+        StringBuilder changed = new StringBuilder(text);
+        Token verb = Token.END;
+        Token previous = Token.END;
+        for (Token token = lexer.next(); !token.isEnd(); previous = token, token = lexer.next()) {
+            verb = previous.isEnd() || previous.is(";") ? token : verb;
+            if (!token.is("unlogged")) {
+                continue;
+            }
+            Token next = lexer.fork().next();
+            // The word is not reserved, so it may also name a table, a column or a setting.
+            if (previous.is("create") && (next.is("table") || next.is("sequence"))) {
+                changed.replace(token.start(), token.end(), "        ");
+            } else if (verb.is("alter") && previous.is("set") && (next.isEnd() || next.is(";") || next.is(","))) {
+                changed.replace(token.start(), token.end(), "  LOGGED");
+            }
+        }
+        return changed.toString();
     }
 
     /** Adds {@code synchronous_commit = on} to each {@code CREATE SUBSCRIPTION} that lacks the option. */

@@ -107,8 +107,12 @@ class ClassifierTest {
             DO $$ BEGIN NULL; SET synchronous_commit = off; END $$                     |
             CREATE VIEW v AS SELECT set_config('synchronous_commit', 'off', true)      |
             SELECT pg_cancel_backend(1), '; SET synchronous_commit = off'              |
+            SELECT 1; create /**/ Unlogged table t ()           | SELECT 1; create /**/          table t ()
+            ALTER TABLE t SET UNLOGGED, ADD unlogged int        | ALTER TABLE t SET   LOGGED, ADD unlogged int
+            UPDATE t SET unlogged = 'CREATE UNLOGGED TABLE t ()'                       |
+            CREATE TABLE unlogged (unlogged int)                                       |
             """)
-    void onlyPlainAssignmentsAreRewritten(String sql, @Nullable String expected) {
+    void onlyPlainAssignmentsAndDefinitionsAreRewritten(String sql, @Nullable String expected) {
         byte[] body = Rewrites.apply(classify(sql), (sql + "\0").getBytes(UTF_8), 0, Classifier.Syntax.STANDARD);
         assertThat(new String(body, UTF_8)).isEqualTo((expected == null ? sql : expected) + "\0");
     }

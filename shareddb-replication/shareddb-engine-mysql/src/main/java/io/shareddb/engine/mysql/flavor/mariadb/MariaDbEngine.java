@@ -113,7 +113,8 @@ final class MariaDbEngine extends SqlEngine {
                     + relay.port() + ", master_user="
                     + Quoting.string(relay.account().user()) + ", master_password="
                     + Quoting.string(relay.account().password())
-                    + ", master_use_gtid=slave_pos, master_ssl=0, master_connect_retry=1, master_heartbeat_period=3");
+                    + ", master_ssl=" + (relay.encrypted() ? 1 : 0) + ", master_ssl_verify_server_cert=0"
+                    + ", master_use_gtid=slave_pos, master_connect_retry=1, master_heartbeat_period=3");
             session.execute("START SLAVE");
         }
     }

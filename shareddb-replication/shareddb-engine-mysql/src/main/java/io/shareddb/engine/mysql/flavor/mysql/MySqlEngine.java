@@ -131,7 +131,8 @@ final class MySqlEngine extends SqlEngine {
                     + ", SOURCE_PORT=" + relay.port()
                     + ", SOURCE_USER=" + Quoting.string(relay.account().user())
                     + ", SOURCE_PASSWORD=" + Quoting.string(relay.account().password())
-                    + ", SOURCE_AUTO_POSITION=1, SOURCE_SSL=0, SOURCE_CONNECT_RETRY=1, SOURCE_RETRY_COUNT=0"
+                    + ", SOURCE_SSL=" + (relay.encrypted() ? 1 : 0) + ", SOURCE_SSL_VERIFY_SERVER_CERT=0"
+                    + ", SOURCE_AUTO_POSITION=1, SOURCE_CONNECT_RETRY=1, SOURCE_RETRY_COUNT=0"
                     + ", SOURCE_HEARTBEAT_PERIOD=2, GTID_ONLY=1, REQUIRE_ROW_FORMAT=1");
             session.execute("START REPLICA");
         }
