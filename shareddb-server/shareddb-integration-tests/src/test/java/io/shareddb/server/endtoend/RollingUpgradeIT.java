@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
@@ -128,6 +130,43 @@ class RollingUpgradeIT {
             node.execute("DROP DATABASE shop");
             backups.run(BackupClient.path(snapshot) + "/restore", "");
             assertThat(items(node)).containsExactly("1 café", "2 null", "3 tea");
+        }
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    @Tag(Tags.POSTGRESQL)
+    void postgresDatabasesOfThePreviousBuildAreAdapted() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .set(Setting.ENGINE_FAMILY, "postgresql")
+                .mode(NodeMode.PROCESS)
+                .build()) {
+            cluster.nodes().forEach(node -> node.useLauncher(previousLauncher));
+            cluster.startNodes();
+            cluster.awaitHealthy();
+            TestNode last = cluster.leader();
+            last.execute("CREATE DATABASE shop");
+
+            for (TestNode node : cluster.nodes()) {
+                if (node != last) {
+                    upgrade(cluster, node);
+                }
+            }
+            upgrade(cluster, last);
+
+            Poll.until("the activity has addresses", TIMEOUT, () -> seesOwnAddress(last, "shop"));
+            last.execute("CREATE DATABASE pristine TEMPLATE template0");
+            assertThat(seesOwnAddress(last, "pristine")).isTrue();
+        }
+    }
+
+    private static boolean seesOwnAddress(TestNode node, String database) throws SQLException {
+        try (Connection connection = node.connect(database);
+                Statement statement = connection.createStatement()) {
+            return Engines.column(
+                            statement,
+                            "SELECT client_addr = inet_client_addr() FROM pg_stat_activity WHERE pid = pg_backend_pid()")
+                    .contains("t");
         }
     }
 

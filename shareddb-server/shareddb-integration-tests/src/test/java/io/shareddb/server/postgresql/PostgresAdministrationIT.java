@@ -81,6 +81,27 @@ class PostgresAdministrationIT {
     }
 
     @Test
+    void activityShowsTheAddressOfEachClientToThoseWhoMaySeeIt() throws IOException {
+        String own = "SELECT (client_addr, client_port) = (inet_client_addr(), inet_client_port())"
+                + " FROM pg_stat_activity WHERE pid = pg_backend_pid()";
+        client.succeed("CREATE USER visitor PASSWORD '" + database.password() + "'");
+        int port = cluster.follower().clientPort();
+        try (WireClient visitor = WireClient.open(port, database, Map.of("user", "visitor"));
+                WireClient reader = WireClient.open(port, database, Map.of("default_transaction_read_only", "on"))) {
+            assertThat(visitor.query(own)).contains("[t]");
+            assertThat(reader.query(own)).contains("[t]");
+            assertThat(client.query(
+                            "SELECT client_addr << '127.0.0.0/8' FROM pg_stat_activity WHERE usename = 'visitor'"))
+                    .contains("[t]");
+            assertThat(visitor.query("SELECT count(client_addr) + count(shareddb_client(pid, 1))"
+                            + " FROM pg_stat_activity WHERE usename <> 'visitor'"))
+                    .contains("[0]");
+        } finally {
+            client.succeed("DROP USER visitor");
+        }
+    }
+
+    @Test
     void serverAddressIsTheOneThatTheClientDialed() throws IOException {
         int port = cluster.follower().clientPort();
         try (WireClient forwarded = WireClient.open(port, database, Map.of())) {

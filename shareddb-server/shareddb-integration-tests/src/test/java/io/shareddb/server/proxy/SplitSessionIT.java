@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a session on a follower behaves like one connection, although it reads locally and opens its connection to
@@ -350,6 +351,41 @@ class SplitSessionIT {
                 assertThat(e.getMessage()).contains("re-prepared");
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "&useServerPrepStmts=true"})
+    void storedCodeAndItsCallerHaveOneConnectionId(String options) throws Exception {
+        given(
+                "CREATE TABLE context (id BIGINT PRIMARY KEY, name TEXT)",
+                "CREATE TRIGGER audit BEFORE INSERT ON t FOR EACH ROW"
+                        + " SET NEW.v = (SELECT name FROM context WHERE id = CONNECTION_ID())");
+        Connection session = connect(ProxyEngine.CLIENT, options);
+        try (PreparedStatement login = session.prepareStatement("REPLACE INTO context VALUES (CONNECTION_ID(), ?)")) {
+            login.setString(1, "author");
+            login.execute();
+        }
+        assertThat(run(session, "INSERT INTO t (id) VALUES (1)")).isEmpty();
+        assertThat(run(admin, "SELECT v FROM t")).isEqualTo("author");
+
+        String id = run(session, "SELECT CONNECTION_ID()");
+        assertThat(run(session, "SELECT GET_LOCK('audit', 0)")).isEqualTo("1");
+        assertThat(run(admin, "SELECT IS_USED_LOCK('audit')")).isEqualTo(id);
+        assertThat(run(admin, "SELECT db FROM information_schema.PROCESSLIST WHERE id = " + id))
+                .isEqualTo(database);
+        assertThat(run(session, "SELECT id FROM information_schema.PROCESSLIST WHERE id = CONNECTION_ID()"))
+                .isEqualTo(id);
+
+        session.close();
+        for (int row = 2; row < LOGINS; row++) {
+            assertThat(run(connect(ProxyEngine.CLIENT, ""), "INSERT INTO t (id) VALUES (" + row + ")"))
+                    .isEmpty();
+        }
+        assertThat(run(admin, "SELECT COUNT(v) FROM t")).isEqualTo("1");
+
+        Connection killed = connect(ProxyEngine.CLIENT, "");
+        given("KILL " + run(killed, "SELECT CONNECTION_ID()"));
+        assertThat(run(killed, "SELECT CONNECTION_ID()")).startsWith("error");
     }
 
     private Connection connect(Credentials account, String options) throws SQLException {

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.catalog.InnoDbName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
@@ -83,9 +84,11 @@ final class AutoIncrementCounters {
 
     /** Returns the counters by the {@link InnoDbName} of their table. */
     private static Map<String, BigInteger> readCached(AdminSession session) {
-        String view = session.value("SELECT 0 /*M! + 1 */").equals("1") ? "INNODB_SYS_TABLESTATS" : "INNODB_TABLESTATS";
+        String view = session.value("SELECT 0 /*M! + 1 */").equals("1")
+                ? "information_schema.INNODB_SYS_TABLESTATS"
+                : "information_schema.INNODB_TABLESTATS";
         Map<String, BigInteger> counters = new HashMap<>();
-        for (List<@Nullable String> row : session.values("SELECT name, autoinc FROM information_schema." + view
+        for (List<@Nullable String> row : session.values("SELECT name, autoinc FROM " + view
                 + " WHERE autoinc > 1 AND name NOT LIKE 'mysql/%' AND name NOT LIKE 'shareddb/%'"
                 + " AND name NOT LIKE '%#sql%'")) {
             counters.merge(
@@ -128,15 +131,12 @@ final class AutoIncrementCounters {
     }
 
     private static void raise(BulkConnection connection, String table, BigInteger value) throws IOException {
-        // MySQL reports no counter before the first insert.
-        List<List<@Nullable String>> matches =
-                connection.rows("SELECT table_schema, table_name, IFNULL(auto_increment, 1) < " + value
-                        + " FROM information_schema.TABLES WHERE " + InnoDbName.condition(table));
+        List<List<@Nullable String>> matches = connection.rows(InnoDbName.counterQuery(table));
         if (matches.size() > 1) {
             throw new EngineException("the name matches " + matches.size() + " tables");
         }
         for (List<@Nullable String> match : matches) {
-            if ("1".equals(match.get(2))) {
+            if (new BigInteger(String.valueOf(match.get(2))).compareTo(value) < 0) {
                 String quoted = Quoting.qualified(String.valueOf(match.get(0)), String.valueOf(match.get(1)));
                 connection.execute("ALTER TABLE " + quoted + " AUTO_INCREMENT=" + value + ", ALGORITHM=INPLACE");
             }

@@ -43,8 +43,10 @@ public final class ExactColumns {
         return replaceValues(FLOAT_DEFAULT, sql, column -> floatDefault(session, from, column));
     }
 
-    /** Returns whether {@code definition} has lost a character or a digit. May wait for a write lock on the table. */
-    public static boolean hasInexactLiteral(AdminSession session, String quotedTable, String definition) {
+    /** Returns whether the engine prints the table without a character or a digit. May wait for a write lock. */
+    public static boolean hasInexactLiteral(AdminSession session, String quotedTable) {
+        String definition = String.valueOf(
+                session.values("SHOW CREATE TABLE " + quotedTable).get(0).get(1));
         String exact = correct(session, quotedTable, definition);
         return !literals(SUPPLEMENTARY, exact).equals(literals(SUPPLEMENTARY, definition))
                 || !literals(FLOAT_DEFAULT, exact).equals(literals(FLOAT_DEFAULT, definition));

@@ -83,7 +83,8 @@ public record Account(String user, String host) {
 
     private boolean matchesHost(String name) {
         StringBuilder regex = new StringBuilder();
-        for (char c : host.toCharArray()) {
+        for (int i = 0; i < host.length(); i++) {
+            char c = host.charAt(i);
             regex.append(
                     switch (c) {
                         case '%' -> ".*";

@@ -119,9 +119,7 @@ final class Definitions implements AutoCloseable {
     /** Returns whether the engine prints a label or a default of the table inexactly. */
     boolean isPrintedInexactly(Name table) {
         try {
-            String printed = String.valueOf(
-                    session.values("SHOW CREATE TABLE " + table.quoted()).get(0).get(1));
-            return ExactColumns.hasInexactLiteral(session, table.quoted(), printed);
+            return ExactColumns.hasInexactLiteral(session, table.quoted());
         } catch (EngineException e) {
             if (!EngineErrors.CONCURRENT_DDL.contains(EngineErrors.code(e))) {
                 throw e;

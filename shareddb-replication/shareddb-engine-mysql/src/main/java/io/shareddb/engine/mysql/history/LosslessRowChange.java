@@ -112,8 +112,8 @@ public record LosslessRowChange(
     }
 
     /**
-     * Returns a copy of the column whose strings and JSON values are decoded as bytes, and whose {@code ENUM} labels are decoded as
-     * numbers.
+     * Returns a copy of the column whose strings and JSON values are decoded as bytes, and whose {@code ENUM}
+     * labels are decoded as numbers.
      */
     private static RowColumn rawColumn(RowColumn column) {
         if (column.type() == ColumnType.JSON) {

@@ -259,8 +259,8 @@ public final class TransactionUndo {
     }
 
     /**
-     * Reads the table definitions. Returns the rows in their binlog form if any table is written in that form, or else an empty
-     * list.
+     * Reads the table definitions. Returns the rows in their binlog form if any table is written in that form, or
+     * else an empty list.
      */
     private List<LoggedRow> prepare() throws SQLException {
         catalog.setAutoCommit(false); // Inside a transaction, the queries run on the leader.

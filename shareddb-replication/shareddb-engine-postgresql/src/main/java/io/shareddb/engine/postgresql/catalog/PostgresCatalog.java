@@ -1,6 +1,7 @@
 package io.shareddb.engine.postgresql.catalog;
 
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlDialect.DatabaseList;
 import io.shareddb.engine.sql.TableStructure;
@@ -181,5 +182,12 @@ public record PostgresCatalog(Connection connection) {
 
     private static List<String> names(ResultSet row, String column) throws SQLException {
         return List.of((String[]) row.getArray(column).getArray());
+    }
+
+    /** Returns the unlogged tables and then the sequences, each as its kind and its quoted name. */
+    public List<String> unloggedRelations() throws SQLException {
+        return Sql.column(connection, """
+                SELECT concat(CASE relkind WHEN 'S' THEN 'SEQUENCE ' ELSE 'TABLE ' END, oid::regclass)
+                FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY relkind = 'S', oid""");
     }
 }

@@ -93,7 +93,7 @@ final class PostgresEngine implements RelayEngine {
     private long copyDueNanos = System.nanoTime(); // Guarded by slotLock.
     private volatile @Nullable Primary primary;
 
-    private final Executor converter = WorkerPools.create(1, WorkerPools.UNBOUNDED, "shareddb-unlogged");
+    private final Executor converter = WorkerPools.create(1, WorkerPools.UNBOUNDED, "shareddb-convert");
     private volatile CompletableFuture<Boolean> conversion = CompletableFuture.completedFuture(true);
     private volatile long conversionDueNanos = System.nanoTime();
 
@@ -453,6 +453,7 @@ final class PostgresEngine implements RelayEngine {
         }
         if (primary().isPresent() && conversion.isDone() && System.nanoTime() - conversionDueNanos >= 0) {
             var unused = convertUnloggedRelations();
+            converter.execute(() -> server().map(CatalogUpgrade::new).ifPresent(CatalogUpgrade::run));
         }
         try {
             server().ifPresent(running -> running.unblockReplay(committed.end()));

@@ -231,6 +231,13 @@ final class RunningServer {
         return borrow(pool);
     }
 
+    /** Opens a connection to {@code database} that waits only briefly for a lock, because clients queue behind it. */
+    Connection connectForDdl(String database) throws SQLException {
+        PGSimpleDataSource source = PostgresSessions.operatorDataSource(postmaster.socket(), database);
+        source.setOptions(source.getOptions() + " -c lock_timeout=100ms");
+        return source.getConnection();
+    }
+
     private Connection borrow(HikariDataSource source) throws SQLException {
         // A stopping server ends its sessions long before it exits. The pool would warn about each of them.
         if (!isServing()) {

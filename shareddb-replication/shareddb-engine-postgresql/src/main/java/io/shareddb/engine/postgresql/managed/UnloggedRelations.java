@@ -1,6 +1,7 @@
 package io.shareddb.engine.postgresql.managed;
 
-import io.shareddb.engine.postgresql.server.PostgresSessions;
+import io.shareddb.engine.postgresql.catalog.PostgresCatalog;
+import io.shareddb.engine.postgresql.server.EventTriggers;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
@@ -25,10 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 record UnloggedRelations(RunningServer server, Path data) {
     private static final Logger log = LoggerFactory.getLogger(UnloggedRelations.class);
-
-    private static final String CONVERSIONS = """
-            SELECT format('ALTER %s %s SET LOGGED', CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, oid::regclass)
-            FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY relkind = 'S', oid""";
 
     /** Converts the relations that no client has locked. Returns false if any may remain. */
     boolean convert() {
@@ -72,24 +69,27 @@ record UnloggedRelations(RunningServer server, Path data) {
 
     /** Repeats the attempts while any succeeds, because a table must follow those that its foreign keys reference. */
     private boolean convertIn(String database) throws SQLException {
-        try (Connection connection = PostgresSessions.operatorDataSource(
-                        server.postmaster().socket(), database)
-                .getConnection()) {
-            // Clients queue behind the lock. The role keeps event triggers from running as the operator.
-            Sql.execute(connection, "SET lock_timeout = '100ms'", "SET session_replication_role = replica");
-            List<String> pending = Sql.column(connection, CONVERSIONS);
+        try (Connection connection = server.connectForDdl(database)) {
+            List<String> pending = conversions(connection);
             while (!pending.isEmpty() && runAny(connection, database, pending)) {
-                pending = Sql.column(connection, CONVERSIONS);
+                pending = conversions(connection);
             }
             return pending.isEmpty();
         }
+    }
+
+    private static List<String> conversions(Connection connection) throws SQLException {
+        return new PostgresCatalog(connection)
+                .unloggedRelations().stream()
+                        .map(relation -> "ALTER " + relation + " SET LOGGED")
+                        .toList();
     }
 
     private static boolean runAny(Connection connection, String database, List<String> statements) {
         boolean succeeded = false;
         for (String statement : statements) {
             try {
-                Sql.execute(connection, statement);
+                EventTriggers.executeWithout(connection, statement);
                 succeeded = true;
                 log.info("made an unlogged relation durable: database={} statement={}", database, statement);
             } catch (SQLException e) {

@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.postgresql.server.Accounts;
+import io.shareddb.engine.postgresql.server.ClientVisibility;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.server.Sql;
@@ -31,23 +32,6 @@ import org.postgresql.PGConnection;
  */
 public record DataSetup(ServerHome home, ServerSettings settings, Credentials account) {
     private static final String MARKER_FILE = "shareddb.managed";
-
-    /**
-     * Makes built-in functions return the addresses that the proxy passes at login. They keep their OIDs, so stored
-     * expressions and dumps do not change. The planner inlines each body once, and the call within the body then
-     * reaches the original code. Resetting a setting yields its value at login, which {@code SET} cannot forge.
-     */
-    private static final String CLIENT_ADDRESS = """
-            CREATE OR REPLACE FUNCTION pg_catalog.shareddb_client(text) RETURNS text LANGUAGE sql STABLE
-                AS $$SELECT pg_catalog.set_config(pg_catalog.concat('shareddb.client_', $1), NULL, true)$$;
-            CREATE OR REPLACE FUNCTION pg_catalog.inet_client_addr() RETURNS inet LANGUAGE sql STABLE
-                RETURN coalesce(nullif(shareddb_client('address'), '')::inet, inet_client_addr());
-            CREATE OR REPLACE FUNCTION pg_catalog.inet_client_port() RETURNS integer LANGUAGE sql STABLE
-                RETURN coalesce(nullif(shareddb_client('port'), '')::integer, inet_client_port());
-            CREATE OR REPLACE FUNCTION pg_catalog.inet_server_addr() RETURNS inet LANGUAGE sql STABLE
-                RETURN coalesce(nullif(shareddb_client('dialed_address'), '')::inet, inet_server_addr());
-            CREATE OR REPLACE FUNCTION pg_catalog.inet_server_port() RETURNS integer LANGUAGE sql STABLE
-                RETURN coalesce(nullif(shareddb_client('dialed_port'), '')::integer, inet_server_port())""";
 
     /**
      * In PostgreSQL 15, {@code CREATEROLE} lets an account grant itself any role that is not a superuser. These roles
@@ -78,11 +62,6 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 RETURNING tableoid AS catalog, oid, extowner)
             INSERT INTO pg_shdepend SELECT d.oid, catalog, claimed.oid, 0, 'pg_authid'::regclass, extowner, 'o'
             FROM claimed, pg_database d WHERE datname = current_database() RETURNING objid""";
-
-    /** Disables a database's event triggers, and generates the statements that restore them. */
-    private static final String SUSPEND_EVENT_TRIGGERS = """
-            UPDATE pg_event_trigger t SET evtenabled = 'D' FROM pg_event_trigger prior WHERE prior.oid = t.oid
-            RETURNING format('UPDATE pg_event_trigger SET evtenabled = %L WHERE oid = %s', prior.evtenabled, t.oid)""";
 
     /** Returns whether a data directory has been set up. */
     public static boolean isDone(Path data) {
@@ -231,12 +210,8 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         for (String database :
                 Sql.column(connection, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")) {
             try (Connection other = server.connect(database)) {
-                other.setAutoCommit(false);
-                List<String> resume = Sql.column(other, SUSPEND_EVENT_TRIGGERS);
-                Sql.execute(other, CLIENT_ADDRESS);
-                Sql.execute(other, resume.toArray(String[]::new));
+                ClientVisibility.install(other);
                 Sql.column(other, CLAIM_EXTENSIONS, account.user());
-                other.commit();
             }
         }
         Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS false");
@@ -294,6 +269,12 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                             + " TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER libc LOCALE 'C' STRATEGY file_copy");
         }
         Sql.execute(connection, "REVOKE ALL ON DATABASE " + database + " FROM PUBLIC");
+        recordCatalogVersion(connection);
+    }
+
+    /** Records that all databases have the objects of {@link ClientVisibility}. */
+    public static void recordCatalogVersion(Connection connection) throws SQLException {
+        Sql.execute(connection, "COMMENT ON DATABASE " + PostgresServer.METADATA_DATABASE + " IS 'catalog version 2'");
     }
 
     private static void createRole(Connection connection, String name, String options) throws SQLException {

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 /** Verifies an account by logging in to this node's proxy, so that the proxy's login rules apply. Thread-safe. */
 final class EndpointAccounts implements DatabaseAccounts {
     /**
-     * The error codes for access denied, host not allowed, password expired (MySQL, MariaDB) and account locked or blocked
-     * (MySQL, MariaDB).
+     * The error codes for access denied, host not allowed, password expired (MySQL, MariaDB) and account locked or
+     * blocked (MySQL, MariaDB).
      */
     private static final Set<Integer> LOGIN_DENIED_CODES = Set.of(1045, 1130, 1820, 1862, 3118, 3955, 4150, 4151);
 

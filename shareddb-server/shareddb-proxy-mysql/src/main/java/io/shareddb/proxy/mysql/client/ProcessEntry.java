@@ -85,6 +85,10 @@ public record ProcessEntry(
         return new ProcessEntry(id, peer, user, host, database, "Query", 0, "starting", statement, 0);
     }
 
+    public ProcessEntry withId(long newId) {
+        return new ProcessEntry(newId, peer, user, host, database, command, millis, state, info, executedBy);
+    }
+
     public ProcessEntry withState(String newState) {
         return new ProcessEntry(id, peer, user, host, database, command, millis, newState, info, executedBy);
     }

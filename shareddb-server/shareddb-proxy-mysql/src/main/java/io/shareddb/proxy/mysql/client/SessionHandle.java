@@ -26,6 +26,9 @@ public interface SessionHandle extends ManagedSession {
     /** Returns the server-side id of the writer backend, if it is open. */
     Optional<Long> writerId();
 
+    /** Returns whether SQL knows the session by the ID of its connection to the leader's engine. */
+    boolean showsEngineId();
+
     /** Returns the session's row of the process list; empty before the login and after the session has closed. */
     Optional<ProcessEntry> processEntry();
 

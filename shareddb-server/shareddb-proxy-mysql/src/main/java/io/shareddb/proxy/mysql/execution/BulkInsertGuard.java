@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class BulkInsertGuard {
     private static final String VARIABLE = "unique_checks";
-    private static final Pattern MENTION = Pattern.compile(VARIABLE, Pattern.CASE_INSENSITIVE);
+    private static final Pattern MENTION = Pattern.compile("(?i)" + VARIABLE + "(?!\\s*=\\s*(?:1|ON)\\s*(?:,|$))");
 
     private final Session session;
 
@@ -30,8 +30,15 @@ final class BulkInsertGuard {
         if (!writer.isMariaDb() || statement.kind() == Statement.Kind.READ || !command.runsStatement()) {
             return NEXT;
         }
+        // A BINLOG statement can leave its last rows event open, and followers reject a savepoint in that place.
+        if (command.executedText().startsWith("BINLOG ")) {
+            session.state().markWritesEvents();
+        }
+        if (session.state().writesEvents()) {
+            return NEXT;
+        }
         if (!statement.changesRows()) {
-            if (MENTION.matcher(command.executedText()).find()) {
+            if (mayDisable(command.executedText())) {
                 session.state().markMayLoadInBulk();
             }
             return NEXT;
@@ -39,12 +46,16 @@ final class BulkInsertGuard {
         if (!session.state().inTransaction()
                 || execution.hasEndedBulkMode()
                 || !(session.state().mayLoadInBulk()
-                        || session.state().variables().assigns(VARIABLE))
+                        || session.state().variables().statementsFor(VARIABLE).anyMatch(BulkInsertGuard::mayDisable))
                 || !Diagnostics.allowsQueriesBefore(session, command)) {
             return NEXT;
         }
         execution.markBulkModeEnded();
         // The savepoint fails if the transaction has used Aria, which must not fail the client's statement.
         return StepResult.restartAfter(InternalQuery.run(writer, "SAVEPOINT shareddb_bulk"));
+    }
+
+    private static boolean mayDisable(String sql) {
+        return MENTION.matcher(sql).find();
     }
 }

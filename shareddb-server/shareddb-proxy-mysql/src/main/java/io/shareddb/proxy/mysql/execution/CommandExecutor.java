@@ -15,6 +15,7 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.ClientConnection;
+import io.shareddb.proxy.mysql.client.CommitAttribution;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
@@ -101,10 +102,6 @@ public final class CommandExecutor implements Backend.Owner {
                 new ForwardingPath(session, active, events, shared.poisonQueries()),
                 opener,
                 shared.watermark());
-    }
-
-    public WrongPasswords wrongPasswords() {
-        return new WrongPasswords(session, shared.connector());
     }
 
     public CurrentExecution active() {

@@ -8,6 +8,7 @@ import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.client.CommitAttribution;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.command.ClientCommand;

@@ -92,7 +92,22 @@ final class ProcessList {
                                 rows.stream()
                                         .filter(row -> row.values().size() == ProcessEntry.COLUMNS)
                                         .map(ProcessEntry::of))),
-                        session.channel().eventLoop());
+                        session.channel().eventLoop())
+                .thenCombine(engineIds(), ProcessList::withEngineIds);
+    }
+
+    private CompletionStage<Map<Long, Long>> engineIds() {
+        return EngineIds.areInUse(session, queries)
+                .thenCompose(inUse -> inUse
+                        ? WriterConnections.findAll(session, sessions, queries).thenApply(WriterConnections::engineIds)
+                        : CompletableFuture.completedFuture(Map.of()));
+    }
+
+    private static List<ProcessEntry> withEngineIds(List<ProcessEntry> entries, Map<Long, Long> engineIds) {
+        return entries.stream()
+                .map(entry -> entry.withId(engineIds.getOrDefault(entry.id(), entry.id())))
+                .sorted(Comparator.comparingLong(ProcessEntry::id))
+                .toList();
     }
 
     /**
@@ -111,7 +126,6 @@ final class ProcessList {
         });
         return clients.stream()
                 .map(entry -> entry.withState(states.getOrDefault(entry.executedBy(), entry.state())))
-                .sorted(Comparator.comparingLong(ProcessEntry::id))
                 .toList();
     }
 

@@ -82,7 +82,12 @@ public final class ProxyStatements {
         }
         if (statement instanceof ProxyStatement.Writers) {
             return Optional.of(
-                    peer ? peerRows(LockOwners.COLUMNS, LockOwners.localRows(sessions)) : refusePeerStatement());
+                    peer
+                            ? peerRows(WriterConnections.COLUMNS, WriterConnections.localRows(sessions))
+                            : refusePeerStatement());
+        }
+        if (statement instanceof ProxyStatement.Ids) {
+            return Optional.of(peer ? peerRows(1, EngineIds.localRows(session, queries)) : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.Readers) {
             return Optional.of(peer ? peerRows(4, sessions.collect(SessionHandle::replica)) : refusePeerStatement());

@@ -56,6 +56,32 @@ public final class SessionQueries {
 
     /** Rewrites {@code text}. Completes on the event loop with the statement to execute instead. */
     public CompletionStage<String> rewrite(String text) {
+        return mayChangeId(text) ? chooseId().thenCompose(chosen -> substitute(text)) : substitute(text);
+    }
+
+    /**
+     * Returns whether {@link #chooseId} must precede {@code text}. A query that only finds its own row in the process
+     * list works with either ID.
+     */
+    public boolean mayChangeId(String text) {
+        return mayNeedRewrite(text)
+                && !session.state().showsEngineId()
+                && session.clusterAccess().programs().isPresent()
+                && SessionReferences.readsConnectionId(text, backslashEscapes())
+                && !SessionReferences.readsProcessList(text, backslashEscapes())
+                && KillStatement.parse(text).isEmpty();
+    }
+
+    /** Decides which ID {@code CONNECTION_ID()} returns. Completes on the event loop. */
+    public CompletionStage<Void> chooseId() {
+        return EngineIds.areInUse(session, queries).thenAccept(inUse -> {
+            if (inUse) {
+                session.state().showEngineId();
+            }
+        });
+    }
+
+    private CompletionStage<String> substitute(String text) {
         String sql = withTrackers(withSessionValues(text));
         boolean multiStatements = session.capabilities().has(Capability.MULTI_STATEMENTS);
         List<SessionReferences.Kill> embeddedKills =
@@ -134,8 +160,9 @@ public final class SessionQueries {
     /** Substitutes the lock owners and the process list into {@code sql}, which the client sent as {@code text}. */
     private CompletionStage<String> withClusterState(String sql, String text) {
         CompletionStage<String> withOwners = SessionReferences.readsLockOwner(sql, backslashEscapes())
-                ? LockOwners.findAll(session, sessions, queries)
-                        .thenApply(owners -> SessionReferences.withLockOwners(sql, backslashEscapes(), owners))
+                ? WriterConnections.findAll(session, sessions, queries)
+                        .thenApply(writers ->
+                                SessionReferences.withLockOwners(sql, backslashEscapes(), writers.shownIds()))
                 : CompletableFuture.completedFuture(sql);
         return SessionReferences.readsProcessList(sql, backslashEscapes())
                 ? withOwners.thenCompose(sqlWithOwners -> new ProcessList(session, sessions, queries, text)
@@ -148,10 +175,10 @@ public final class SessionQueries {
         String marked = session.state().charset().markTrailingBytes(text);
         String sql = SessionReferences.withPort(marked, backslashEscapes(), session.serverPort());
         boolean unqualified = session.state().variables().database().equalsIgnoreCase("information_schema");
-        return SessionReferences.withConnectionId(
-                unqualified ? SessionReferences.withQualifiedProcessList(sql, backslashEscapes()) : sql,
-                backslashEscapes(),
-                session.id());
+        String qualified = unqualified ? SessionReferences.withQualifiedProcessList(sql, backslashEscapes()) : sql;
+        return session.state().showsEngineId()
+                ? qualified
+                : SessionReferences.withConnectionId(qualified, backslashEscapes(), session.id());
     }
 
     private String withTrackers(String sql) {

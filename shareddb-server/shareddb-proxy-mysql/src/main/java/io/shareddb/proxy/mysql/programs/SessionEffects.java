@@ -39,13 +39,16 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
             Pattern.compile("(?i)\\b(?:CREATE|REPLACE)\\s++TEMPORARY\\b|\\bPACKAGE\\s++BODY\\b");
 
     /** Dynamic SQL that is not one literal may come from a table or an argument, and can leave any state. */
-    private static final Pattern COMPUTED_SQL = Pattern.compile(
-            "(?i)\\b(?:EXECUTE\\s++IMMEDIATE|PREPARE\\s++\\S{1,200}+\\s++FROM)\\b(?!\\s*+(?:'[^']*+')++\\s*+(?:;|USING\\b|$))");
+    private static final Pattern COMPUTED_SQL =
+            Pattern.compile("(?i)\\b(?:EXECUTE\\s++IMMEDIATE|PREPARE\\s++\\S{1,200}+\\s++FROM)\\b"
+                    + "(?!\\s*+(?:'[^']*+')++\\s*+(?:;|USING\\b|$))");
 
     /** The scope alone suffices after {@code SET}, because dynamic SQL may append the rest. */
     private static final Pattern GLOBAL_ASSIGNMENT =
             Pattern.compile("(?i)\\bSET(?:\\s|/\\*[^*]{0,200}+\\*/){0,200}+(?:@@)?(?:GLOBAL|PERSIST(?:_ONLY)?)\\b"
                     + "|,\\s*+(?:@@)?(?:GLOBAL|PERSIST(?:_ONLY)?)[\\s.]++[\\w.`]++\\s*+:?=");
+
+    private static final Pattern CONNECTION_ID = Pattern.compile("(?i)\\bCONNECTION_ID`?\\s*+\\(");
 
     private static final Pattern RELEASE = Pattern.compile("(?i)\\bRELEASE_(?:LOCK|ALL_LOCKS)\\b");
 
@@ -61,6 +64,7 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
         RELEASES_LOCKS,
         /** The program may assign a global variable, which no engine reports. */
         SETS_GLOBALS,
+        CALLS_CONNECTION_ID,
         /** A statement that uses the program looks like a plain read, but only the leader can answer it. */
         NEEDS_LEADER
     }
@@ -103,6 +107,9 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
         if (setsGlobals(body)) {
             traits.add(Trait.SETS_GLOBALS);
         }
+        if (CONNECTION_ID.matcher(body).find()) {
+            traits.add(Trait.CALLS_CONNECTION_ID);
+        }
         Set<StateKind> reads = StateUsage.reads(body, true, StateUsage.ALL);
         reads.removeAll(Set.of(StateKind.DATABASE, StateKind.WARNINGS)); // A program has its own.
         return bounded(locks, traits, reads);
@@ -117,9 +124,9 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
         if (locks.size() <= MAX_LOCKS && !traits.contains(Trait.UNTRACEABLE)) {
             return new SessionEffects(locks, traits, reads);
         }
-        Set<Trait> remaining = traits.contains(Trait.SETS_GLOBALS)
-                ? Set.of(Trait.UNTRACEABLE, Trait.SETS_GLOBALS)
-                : Set.of(Trait.UNTRACEABLE);
+        Set<Trait> remaining = EnumSet.of(Trait.SETS_GLOBALS, Trait.CALLS_CONNECTION_ID);
+        remaining.retainAll(traits);
+        remaining.add(Trait.UNTRACEABLE);
         return new SessionEffects(Set.of(), remaining, reads);
     }
 

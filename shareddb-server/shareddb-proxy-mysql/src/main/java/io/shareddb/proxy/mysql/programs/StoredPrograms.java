@@ -178,6 +178,12 @@ public final class StoredPrograms {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns whether any program calls {@code CONNECTION_ID()}. Completes on any thread, and never fails. */
+    public CompletionStage<Boolean> callConnectionId() {
+        CompletionStage<Boolean> loaded = isStale() ? refresh() : CompletableFuture.completedFuture(true);
+        return loaded.thenApply(current -> catalog.all().has(SessionEffects.Trait.CALLS_CONNECTION_ID));
+    }
+
     ProgramCatalog catalog() {
         return catalog;
     }

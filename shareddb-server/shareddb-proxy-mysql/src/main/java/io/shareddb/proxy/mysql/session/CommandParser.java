@@ -382,12 +382,25 @@ final class CommandParser {
             received.release();
             return Plan.fatal(ProtocolErrors.malformed("query attributes"));
         }
-        SessionQueries.Preparation preparation = sessionQueries.prepare(text.get());
-        ByteBuf packet = StatementText.replace(received, text.get(), preparation.sql());
+        if (!sessionQueries.mayChangeId(text.get())) {
+            return prepare(received, text.get());
+        }
+        return new Plan.Deferred(sessionQueries.chooseId().thenApply(chosen -> {
+            if (session.isClosed()) {
+                received.release();
+                return Plan.SILENT;
+            }
+            return prepare(received, text.get());
+        }));
+    }
+
+    private Plan prepare(ByteBuf received, String text) {
+        SessionQueries.Preparation preparation = sessionQueries.prepare(text);
+        ByteBuf packet = StatementText.replace(received, text, preparation.sql());
         String sql = session.state().charset().hideTrailingBytes(preparation.sql());
         Optional<ErrPacket> refusal = session.isReadOnly()
                         && !ReadOnlyRules.isAllowed(
-                                session.state().charset().hideTrailingBytes(text.get()), backslashEscapes())
+                                session.state().charset().hideTrailingBytes(text), backslashEscapes())
                 ? Optional.of(ProxyErrors.readOnlySession())
                 : checkPolicy(sql);
         if (refusal.isPresent()) {

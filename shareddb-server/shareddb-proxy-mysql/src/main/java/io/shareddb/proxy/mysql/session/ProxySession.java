@@ -105,7 +105,13 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         this.session = new Session(factory.node, shared.memory(), shared.watermark(), id, client);
         this.executor = new CommandExecutor(session, shared);
         this.idleTimeout = new IdleTimeout(session, executor, shared.idleReaper());
-        this.starter = new SessionStarter(session, auth, shared.watermark(), executor, idleTimeout);
+        this.starter = new SessionStarter(
+                session,
+                auth,
+                shared.watermark(),
+                executor,
+                idleTimeout,
+                new WrongPasswords(session, shared.connector()));
         this.killHandler = new KillHandler(session, sessions, queries, auth.accounts());
         this.binlogCommands =
                 new BinlogCommands(session, auth.accounts(), factory.binlogReaders::start, starter::beginDump);

@@ -84,6 +84,11 @@ final class RegisteredSession implements SessionHandle {
     }
 
     @Override
+    public boolean showsEngineId() {
+        return session.state().showsEngineId();
+    }
+
+    @Override
     public void checkIdle(long nowNanos, boolean underPressure) {
         idleTimeout.check(nowNanos, underPressure);
     }

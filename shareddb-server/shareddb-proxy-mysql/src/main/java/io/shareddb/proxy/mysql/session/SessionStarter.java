@@ -43,6 +43,7 @@ public final class SessionStarter {
     private final AppliedWatermark watermark;
     private final CommandExecutor executor;
     private final IdleTimeout idleTimeout;
+    private final WrongPasswords wrongPasswords;
     private Optional<LoginDefaults> formerDefaults = Optional.empty();
 
     SessionStarter(
@@ -50,12 +51,14 @@ public final class SessionStarter {
             Authentication auth,
             AppliedWatermark watermark,
             CommandExecutor executor,
-            IdleTimeout idleTimeout) {
+            IdleTimeout idleTimeout,
+            WrongPasswords wrongPasswords) {
         this.session = session;
         this.auth = auth;
         this.watermark = watermark;
         this.executor = executor;
         this.idleTimeout = idleTimeout;
+        this.wrongPasswords = wrongPasswords;
     }
 
     /** Completes when the client may learn whether its password was correct, or fails with {@link SqlException}. */
@@ -81,7 +84,7 @@ public final class SessionStarter {
      * @return the error for the client, on the event loop; {@code denial} unless the account is blocked
      */
     public CompletionStage<ErrPacket> reject(Accounts.Account account, InetAddress address, ErrPacket denial) {
-        return executor.wrongPasswords().report(account, address).thenApply(blocked -> blocked.orElse(denial));
+        return wrongPasswords.report(account, address).thenApply(blocked -> blocked.orElse(denial));
     }
 
     /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */

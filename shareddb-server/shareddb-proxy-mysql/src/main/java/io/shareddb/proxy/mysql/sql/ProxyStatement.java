@@ -31,6 +31,9 @@ public sealed interface ProxyStatement {
     /** {@code SHOW SHAREDDB WRITERS}, for peers only. Returns the connections that sessions use for writes. */
     record Writers() implements ProxyStatement {}
 
+    /** {@code SHOW SHAREDDB IDS}, for peers only. Returns a row if stored code calls {@code CONNECTION_ID()}. */
+    record Ids() implements ProxyStatement {}
+
     /** {@code SHOW SHAREDDB READERS}, for peers only. Returns the replicas that have registered with this node. */
     record Readers() implements ProxyStatement {}
 
@@ -144,6 +147,7 @@ public sealed interface ProxyStatement {
             case "BARRIER" -> Optional.of(new Barrier());
             case "READERS" -> Optional.of(new Readers());
             case "WRITERS" -> Optional.of(new Writers());
+            case "IDS" -> Optional.of(new Ids());
             case "SESSIONS" -> Optional.of(new Sessions());
             default -> Optional.empty();
         };

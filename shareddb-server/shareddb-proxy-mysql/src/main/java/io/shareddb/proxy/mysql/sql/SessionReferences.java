@@ -107,6 +107,11 @@ public final class SessionReferences {
         return replace(sql, tokens, i -> isCall(tokens, i, CONNECTION_ID), 3, call -> Long.toString(id));
     }
 
+    /** Returns whether {@link #withConnectionId} changes {@code sql}. */
+    public static boolean readsConnectionId(String sql, boolean backslashEscapes) {
+        return !withConnectionId(sql, backslashEscapes, 0).equals(sql);
+    }
+
     /** Makes {@code @@port}, and a query for it in a table of variables, return {@code port}. DDL is not changed. */
     public static String withPort(String sql, boolean backslashEscapes, int port) {
         List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();

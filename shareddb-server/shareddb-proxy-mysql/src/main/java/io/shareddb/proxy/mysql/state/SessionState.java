@@ -47,8 +47,10 @@ public final class SessionState {
     private ClientCharset charset = ClientCharset.PLAIN;
     private AccountLimits limits = AccountLimits.NONE;
     private boolean mayLoadInBulk;
+    private boolean writesEvents;
     private boolean hiddenState;
     private boolean knowsConnectionId;
+    private boolean showsEngineId;
     private boolean peerSetting;
     private boolean writerRequested;
     private boolean insertIdUnknown;
@@ -110,6 +112,15 @@ public final class SessionState {
 
     public void markMayLoadInBulk() {
         mayLoadInBulk = true;
+    }
+
+    /** Returns whether the session has sent a {@code BINLOG} statement, as an undo, a restore or an import does. */
+    public boolean writesEvents() {
+        return writesEvents;
+    }
+
+    public void markWritesEvents() {
+        writesEvents = true;
     }
 
     public SessionSettings variables() {
@@ -235,12 +246,27 @@ public final class SessionState {
 
     /** Returns whether the backends hold neither locks nor other state that only they know. */
     public boolean isClean() {
-        return pins.isEmpty() && !knowsConnectionId && isResettable();
+        return pins.isEmpty() && isResettable();
     }
 
     /** Returns whether the backends can be reused after the session ends, because a reset clears all their state. */
     public boolean isResettable() {
-        return pins.areOnlyNamedLocks() && !hasOtherLeaderState() && !hiddenState && !holdsLeaderConnection();
+        return pins.areOnlyNamedLocks()
+                && !hasOtherLeaderState()
+                && !hiddenState
+                && !knowsConnectionId // A reset keeps the ID, under which the client may have stored rows.
+                && !holdsLeaderConnection();
+    }
+
+    /** Returns whether SQL knows this session by the ID of its connection to the leader's engine. */
+    public boolean showsEngineId() {
+        return showsEngineId;
+    }
+
+    /** Makes {@link #showsEngineId} true. The session then ends when it loses that connection. */
+    public void showEngineId() {
+        showsEngineId = true;
+        knowsConnectionId = true;
     }
 
     /** Records that the engine may hold session state that the proxy cannot detect. */
@@ -442,7 +468,7 @@ public final class SessionState {
         if (userVariablesLost) {
             lost.add(StateKind.USER_VARIABLE);
         }
-        if (programs.holdsState()) {
+        if (programs.holdsState() || showsEngineId) {
             lost.add(StateKind.ROUTINE);
         }
         if (variables.overflowed() || variables.autoIsNull()) {

@@ -148,8 +148,15 @@ public record Login(String user, String database, Map<String, String> settings, 
 
     /** Returns the client's host and port from {@link #complete}, also if a peer has forwarded the login. */
     public String clientAddress() {
-        return NetUtil.toSocketAddressString(
-                settings.getOrDefault(CLIENT_ADDRESS, ""), Integer.parseInt(settings.getOrDefault(CLIENT_PORT, "0")));
+        return NetUtil.toSocketAddressString(clientHost(), clientPort());
+    }
+
+    public String clientHost() {
+        return settings.getOrDefault(CLIENT_ADDRESS, "");
+    }
+
+    public int clientPort() {
+        return Integer.parseInt(settings.getOrDefault(CLIENT_PORT, "0"));
     }
 
     /** Returns whether the session starts with {@value #READ_ONLY}. */

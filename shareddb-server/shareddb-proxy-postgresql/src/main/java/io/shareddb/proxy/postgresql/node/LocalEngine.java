@@ -34,6 +34,7 @@ public final class LocalEngine implements AutoCloseable {
     private final Semaphore senders = new Semaphore(MAX_SENDERS);
     private final AtomicInteger clientSessions = new AtomicInteger();
     private final ThreadPoolExecutor workers = WorkerPools.create(THREADS, MAX_QUEUED, "proxy-engine");
+    private final ClientDirectory clients = new ClientDirectory();
     private volatile @Nullable PostgresServer cached; // The host's check of the process is too slow for each read.
 
     LocalEngine(ProxyHost host) {
@@ -73,6 +74,10 @@ public final class LocalEngine implements AutoCloseable {
         clientSessions.decrementAndGet();
     }
 
+    public ClientDirectory clients() {
+        return clients;
+    }
+
     /** Returns the permits for replication connections. The engine has more, for the capture and for backups. */
     public Semaphore senders() {
         return senders;
@@ -110,5 +115,6 @@ public final class LocalEngine implements AutoCloseable {
     @Override
     public void close() {
         workers.shutdownNow();
+        clients.close();
     }
 }

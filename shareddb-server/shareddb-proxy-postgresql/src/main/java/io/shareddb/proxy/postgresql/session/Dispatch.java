@@ -4,6 +4,7 @@ import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.io.Failures;
 import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.postgresql.auth.Login;
@@ -197,11 +198,15 @@ final class Dispatch implements Router.RoutingContext {
         }
         connecting = attempt;
         attempt.thenAccept(connected -> session.attach(new Backend(kind, role, leadership, connected)));
+        CompletableFuture<?> ready = local.isEmpty()
+                ? attempt
+                : attempt.thenCompose(
+                        connected -> node.engine().clients().add(local.get().socket(), connected, login));
         session.pump()
                 .await(
-                        attempt.handle((connected, error) -> error),
+                        ready.handle((connected, error) -> error),
                         session.timeouts().handshake().multipliedBy(2),
-                        error -> error.ifPresent(cause -> onConnectFailed(kind, cause)));
+                        error -> error.ifPresent(cause -> onConnectFailed(kind, Failures.unwrap(cause))));
     }
 
     private void releaseWhenClosed(Connector.@Nullable Connected connected) {

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.catalog;
 
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.regex.Matcher;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  *
  * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/identifier-mapping.html">manual</a>
  */
-final class InnoDbName {
+public final class InnoDbName {
     private static final Pattern PARTITION = Pattern.compile("(?i)#p#.*");
     private static final Pattern CODE_POINT = Pattern.compile("@([0-9a-f]{4})");
 
@@ -18,14 +18,19 @@ final class InnoDbName {
 
     private InnoDbName() {}
 
-    static String withoutPartition(String name) {
+    public static String withoutPartition(String name) {
         return PARTITION.matcher(name).replaceFirst("");
     }
 
-    /** Returns the condition that finds the table in {@code information_schema.TABLES}. It may find similar ones too. */
-    static String condition(String name) {
+    /**
+     * Returns the query for the table's database, its name and its {@code AUTO_INCREMENT} counter. The query may find
+     * tables with similar names too.
+     */
+    public static String counterQuery(String name) {
         String[] parts = name.replace("@@@", "").split("/", 2); // This suffix marks a name that Windows reserves.
-        return match("table_schema", parts[0]) + " AND " + match("table_name", parts[parts.length - 1]);
+        // MySQL reports no counter before the first insert.
+        return "SELECT table_schema, table_name, IFNULL(auto_increment, 1) FROM information_schema.TABLES WHERE "
+                + match("table_schema", parts[0]) + " AND " + match("table_name", parts[parts.length - 1]);
     }
 
     private static String match(String column, String encoded) {

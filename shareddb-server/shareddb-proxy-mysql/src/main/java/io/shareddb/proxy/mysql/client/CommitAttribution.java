@@ -1,11 +1,10 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.mysql.client;
 
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.origin.Origin;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.command.ClientCommand;
 import io.shareddb.proxy.mysql.command.DisplayedStatement;
 import io.shareddb.proxy.mysql.sql.Statement;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Records in the transaction history the origin (account, address, program and statements) of each transaction that a
  * session commits on the local engine. Event loop only.
  */
-final class CommitAttribution {
+public final class CommitAttribution {
     private static final int MAX_STATEMENTS = 10;
     private static final int MAX_PROGRAM_LENGTH = 64;
 
@@ -26,12 +25,12 @@ final class CommitAttribution {
     private final List<String> statements = new ArrayList<>(0);
     private @Nullable Origin baseOrigin;
 
-    CommitAttribution(Session session) {
+    public CommitAttribution(Session session) {
         this.session = session;
     }
 
     /** Called when the engine has executed {@code request}, or its first statement. */
-    void onExecuted(ClientCommand request) {
+    public void onExecuted(ClientCommand request) {
         Statement statement = request.statement();
         if (!(statement.changesRows() || statement.callsRoutine())
                 || statements.size() > MAX_STATEMENTS
@@ -45,7 +44,7 @@ final class CommitAttribution {
     }
 
     /** Called when the log contains {@code gtid}, which the session has just committed. */
-    void onCommitted(TransactionId gtid) {
+    public void onCommitted(TransactionId gtid) {
         if (baseOrigin == null) {
             baseOrigin = originOf(session.login().orElseThrow());
         }
@@ -70,14 +69,14 @@ final class CommitAttribution {
     }
 
     /** Called before a command is sent. */
-    void beforeSend() {
+    public void beforeSend() {
         if (!session.state().inTransaction()) {
             statements.clear();
         }
     }
 
     /** Called when the session is reset, possibly for a different user. */
-    void reset() {
+    public void reset() {
         baseOrigin = null;
     }
 }

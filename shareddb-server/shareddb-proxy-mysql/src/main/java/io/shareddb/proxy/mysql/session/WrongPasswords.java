@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.mysql.session;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  * Repeats a client's failed login at the leader's engine. The proxy verifies passwords itself, so the engine would
  * otherwise never block an account. Event loop only.
  */
-public final class WrongPasswords {
+final class WrongPasswords {
     private final Session session;
     private final EngineConnector connector;
 
@@ -43,7 +43,7 @@ public final class WrongPasswords {
      * @return the engine's error if the account is blocked. The client must get it, because a right password gets it
      *     too
      */
-    public CompletionStage<Optional<ErrPacket>> report(Accounts.Account account, InetAddress address) {
+    CompletionStage<Optional<ErrPacket>> report(Accounts.Account account, InetAddress address) {
         if (!account.limits().concernsLogins()) {
             return completedFuture(Optional.empty());
         }
