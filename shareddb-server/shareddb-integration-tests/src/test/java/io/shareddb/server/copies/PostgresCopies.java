@@ -80,8 +80,13 @@ final class PostgresCopies implements CopyFamily {
         return new PostgresDatabase(() -> PostgresGuides.superuser(cluster.leader()));
     }
 
+    /** The superuser bypasses the proxy, so the leader would convert the unlogged table only after some seconds. */
     @Override
     public String awkwardScript() {
+        return plainServerScript() + USE + "ALTER TABLE cache SET LOGGED;\n";
+    }
+
+    private static String plainServerScript() {
         return PostgresDatabase.script("postgresql.sql") + PostgresDatabase.script("postgresql-privileged.sql");
     }
 
@@ -115,7 +120,7 @@ final class PostgresCopies implements CopyFamily {
                 TestCluster cluster = cluster().nodes(1).start()) {
             String admin = "host=" + plain.sockets() + " port=" + port + " user=dba";
             PostgresDatabase source = new PostgresDatabase(() -> admin);
-            source.execute(awkwardScript());
+            source.execute(plainServerScript());
             cell.begin(source);
             String client = PostgresGuides.client(cluster, cluster.leader());
             Map<String, String> ordinary = PostgresGuides.moveVariables("awkward", admin, port, client, directory);

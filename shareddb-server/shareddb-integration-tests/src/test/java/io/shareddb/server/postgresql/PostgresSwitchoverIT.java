@@ -37,7 +37,7 @@ class PostgresSwitchoverIT extends SwitchoverContract {
             assertThat(Engines.column(statement, "SELECT relname FROM pg_class WHERE relpersistence = 'u'"))
                     .isEmpty();
             statement.execute("""
-                    DO $$ BEGIN
+                    CREATE PROCEDURE migrate() LANGUAGE plpgsql AS $$ BEGIN
                         CREATE UNLOGGED TABLE child (n int);
                         CREATE UNLOGGED TABLE parent (n serial PRIMARY KEY);
                         ALTER TABLE child ADD FOREIGN KEY (n) REFERENCES parent;
@@ -46,6 +46,7 @@ class PostgresSwitchoverIT extends SwitchoverContract {
                         INSERT INTO child VALUES (nextval('tickets'));
                         INSERT INTO plain VALUES (1);
                     END $$""");
+            statement.execute("CALL migrate()");
         }
 
         cluster.switchover();

@@ -196,6 +196,50 @@ class SplitSessionIT {
         assertThat(loginError(cluster.follower(), APP)).isZero();
     }
 
+    @Test
+    void sessionsWithAFormerPasswordDoNotBlockTheirAccount() throws Exception {
+        given("GRANT ALL ON " + database + ".* TO split");
+        if (mySql) {
+            given("ALTER USER split FAILED_LOGIN_ATTEMPTS 2 PASSWORD_LOCK_TIME 1");
+        } else {
+            setGlobal("max_password_errors", "2");
+            given("FLUSH PRIVILEGES");
+        }
+        List<Connection> pool = List.of(connect(APP, ""), connect(APP, ""), connect(APP, ""));
+        given("ALTER USER split IDENTIFIED BY 'another password'");
+
+        for (Connection session : pool) {
+            reset(session);
+            assertThat(run(session, "INSERT IGNORE INTO t (id) VALUES (1)")).isEqualTo("error 1045");
+        }
+
+        for (TestNode node : cluster.nodes()) {
+            assertThat(loginError(node, new Credentials(APP.user(), "another password")))
+                    .isZero();
+        }
+    }
+
+    @Test
+    @Tag(Tags.BOTH_PRODUCTS)
+    void resetKeepsTheRoleAsTheEngineDoes() throws Exception {
+        cleanup.add("DROP ROLE split_writer");
+        given("CREATE ROLE split_writer", "GRANT split_writer TO split", "GRANT SELECT ON " + database + ".* TO split");
+        try (Connection plain = TestProxy.connectTo(cluster.leader().enginePort(), database, APP, "")) {
+            List<String> roles = new ArrayList<>();
+            for (Connection session : List.of(plain, connect(APP, ""))) {
+                assertThat(run(session, "SET ROLE split_writer")).isEmpty();
+                reset(session);
+                reset(session);
+                roles.add(run(session, "SELECT CURRENT_ROLE()"));
+            }
+            assertThat(roles.get(1)).isEqualTo(roles.get(0)).contains("split_writer");
+        }
+    }
+
+    private static void reset(Connection session) throws SQLException {
+        ((NativeSession) session.unwrap(JdbcConnection.class).getSession()).resetSessionState();
+    }
+
     /** Returns the number of the error, or 0 for a successful login. */
     private static int loginError(TestNode node, Credentials account) {
         try {
@@ -208,11 +252,11 @@ class SplitSessionIT {
 
     @Test
     void locksAreFreeWhenAResetReturns() throws Exception {
-        JdbcConnection session = connect(ProxyEngine.CLIENT, "").unwrap(JdbcConnection.class);
+        Connection session = connect(ProxyEngine.CLIENT, "");
         try (Connection observer = cluster.leader().connectEngine()) {
             for (int attempt = 0; attempt < 100; attempt++) {
                 assertThat(run(session, "SELECT GET_LOCK('reset', 30)")).isEqualTo("1");
-                ((NativeSession) session.getSession()).resetSessionState();
+                reset(session);
                 assertThat(run(observer, "SELECT IS_FREE_LOCK('reset')")).isEqualTo("1");
             }
         }

@@ -84,9 +84,8 @@ final class AutoIncrementCounters {
 
     /** Returns the counters by the {@link InnoDbName} of their table. */
     private static Map<String, BigInteger> readCached(AdminSession session) {
-        String view = session.value("SELECT 0 /*M! + 1 */").equals("1")
-                ? "information_schema.INNODB_SYS_TABLESTATS"
-                : "information_schema.INNODB_TABLESTATS";
+        boolean mariaDb = session.value("SELECT 0 /*M! + 1 */").equals("1");
+        String view = mariaDb ? "information_schema.INNODB_SYS_TABLESTATS" : "information_schema.INNODB_TABLESTATS";
         Map<String, BigInteger> counters = new HashMap<>();
         for (List<@Nullable String> row : session.values("SELECT name, autoinc FROM " + view
                 + " WHERE autoinc > 1 AND name NOT LIKE 'mysql/%' AND name NOT LIKE 'shareddb/%'"
@@ -95,6 +94,10 @@ final class AutoIncrementCounters {
                     InnoDbName.withoutPartition(String.valueOf(row.get(0))),
                     new BigInteger(String.valueOf(row.get(1))),
                     BigInteger::max);
+        }
+        if (!mariaDb) {
+            InnoDbName.partitionedCounters(session)
+                    .forEach((table, counter) -> counters.merge(table, counter, BigInteger::max));
         }
         return counters;
     }

@@ -1,8 +1,15 @@
 package io.shareddb.engine.mysql.catalog;
 
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.Quoting;
+import java.math.BigInteger;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Interprets InnoDB's name for a table, which is {@code database/table} in the encoding of file names. Stateless.
@@ -11,12 +18,39 @@ import java.util.regex.Pattern;
  */
 public final class InnoDbName {
     private static final Pattern PARTITION = Pattern.compile("(?i)#p#.*");
+    private static final Pattern SPECIAL = Pattern.compile("\\W");
     private static final Pattern CODE_POINT = Pattern.compile("@([0-9a-f]{4})");
 
     /** The code of a letter from a table in the engine, which MySQL offers no function to decode. */
     private static final Pattern LETTER = Pattern.compile("@(?![0-9a-f]{4})..");
 
     private InnoDbName() {}
+
+    /** Returns a name that {@link #counterQuery} accepts. Unlike InnoDB, it has no short codes for letters. */
+    private static String of(String database, String table) {
+        return encode(database) + "/" + encode(table);
+    }
+
+    private static String encode(String name) {
+        return SPECIAL.matcher(name)
+                .replaceAll(special -> String.format(
+                        Locale.ROOT, "@%04x", (int) special.group().charAt(0)));
+    }
+
+    /** Returns the counters of MySQL's partitioned tables by name, because InnoDB's statistics may omit them. */
+    public static Map<String, BigInteger> partitionedCounters(AdminSession session) {
+        Map<String, BigInteger> counters = new HashMap<>();
+        session.execute("SET SESSION information_schema_stats_expiry=0");
+        for (List<@Nullable String> row :
+                session.values("SELECT table_schema, table_name, auto_increment FROM information_schema.TABLES"
+                        + " WHERE create_options LIKE '%partitioned%'")) {
+            String counter = row.get(2);
+            if (counter != null) {
+                counters.put(of(String.valueOf(row.get(0)), String.valueOf(row.get(1))), new BigInteger(counter));
+            }
+        }
+        return counters;
+    }
 
     public static String withoutPartition(String name) {
         return PARTITION.matcher(name).replaceFirst("");

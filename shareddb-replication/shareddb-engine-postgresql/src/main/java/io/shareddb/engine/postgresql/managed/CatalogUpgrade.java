@@ -1,7 +1,7 @@
 package io.shareddb.engine.postgresql.managed;
 
-import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.server.ClientVisibility;
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.log.io.FailureText;
 import java.sql.Connection;
@@ -13,14 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the databases of a primary the catalog objects that a new cluster has from its start. The comment of the
- * internal database records the result, so that it is replicated and restored with them. Immutable; methods block.
+ * Gives the databases of a primary the catalog objects that a new cluster has from its start. The internal database comes
+ * last, so its objects show that the upgrade is complete, also after a restore. Immutable; methods block.
  */
 record CatalogUpgrade(RunningServer server) {
     private static final Logger log = LoggerFactory.getLogger(CatalogUpgrade.class);
-
-    private static final String VERSION_QUERY =
-            "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = current_database()";
 
     private static final String DATABASES = """
             SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 AND datname <> current_database()
@@ -29,7 +26,7 @@ record CatalogUpgrade(RunningServer server) {
     /** Upgrades all databases unless that is done. A failure is logged, and the caller tries again later. */
     void run() {
         try (Connection connection = server.connection()) {
-            if (!Sql.value(connection, VERSION_QUERY).isEmpty()) {
+            if (ClientVisibility.isInstalled(connection)) {
                 return;
             }
             Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS true");
@@ -49,7 +46,7 @@ record CatalogUpgrade(RunningServer server) {
                     }
                 }
             }
-            DataSetup.recordCatalogVersion(connection);
+            upgrade(PostgresServer.METADATA_DATABASE);
             log.info("upgraded the catalogs: databases={}", upgraded.size());
         } catch (SQLException e) {
             log.warn("cannot upgrade the catalogs yet: {}", FailureText.of(e));

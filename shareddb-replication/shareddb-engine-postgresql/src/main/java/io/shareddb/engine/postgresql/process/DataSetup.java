@@ -269,12 +269,6 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                             + " TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER libc LOCALE 'C' STRATEGY file_copy");
         }
         Sql.execute(connection, "REVOKE ALL ON DATABASE " + database + " FROM PUBLIC");
-        recordCatalogVersion(connection);
-    }
-
-    /** Records that all databases have the objects of {@link ClientVisibility}. */
-    public static void recordCatalogVersion(Connection connection) throws SQLException {
-        Sql.execute(connection, "COMMENT ON DATABASE " + PostgresServer.METADATA_DATABASE + " IS 'catalog version 2'");
     }
 
     private static void createRole(Connection connection, String name, String options) throws SQLException {

@@ -47,12 +47,17 @@ public final class ClientVisibility {
 
     private ClientVisibility() {}
 
+    public static boolean isInstalled(Connection connection) throws SQLException {
+        return Sql.value(connection, "SELECT to_regprocedure('shareddb_client(integer, integer)') IS NOT NULL")
+                .equals("t");
+    }
+
     /** Adapts the functions and {@code pg_stat_activity} in the database of {@code connection}. Can be repeated. */
     public static void install(Connection connection) throws SQLException {
-        String view = Sql.value(connection, "SELECT pg_get_viewdef('pg_stat_activity'::regclass)");
-        if (view.contains("shareddb_client")) {
+        if (isInstalled(connection)) {
             return;
         }
+        String view = Sql.value(connection, "SELECT pg_get_viewdef('pg_stat_activity'::regclass)");
         String adapted = view.replace("s.client_addr,", COLUMN.formatted("client_addr", "1", "inet"))
                 .replace("s.client_port,", COLUMN.formatted("client_port", "2", "integer"));
         EventTriggers.executeWithout(

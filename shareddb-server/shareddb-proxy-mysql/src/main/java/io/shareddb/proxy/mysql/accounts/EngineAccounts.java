@@ -409,8 +409,12 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                             + " cannot be used through Shared DB (expected: mysql_native_password or"
                             + " caching_sha2_password)")));
         }
-        Account account =
-                new Account(user, Optional.of(stored.identity()), stored.host().isLocal(), stored.limits());
+        Account account = new Account(
+                user,
+                Optional.of(stored.identity()),
+                stored.host().isLocal(),
+                stored.limits(),
+                stored.passwordVersion());
         Optional<Credential> credential = Optional.ofNullable(passwordCache.getIfPresent(stored))
                 .<Credential>map(password -> new Credential.PlainPassword(password.text()))
                 .or(stored::credential);

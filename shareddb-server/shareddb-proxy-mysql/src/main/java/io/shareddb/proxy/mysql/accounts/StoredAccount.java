@@ -38,6 +38,11 @@ record StoredAccount(HostPattern host, String user, String method, Bytes passwor
         return user + "@" + host.text();
     }
 
+    /** Returns an odd number that depends on the password if the engine may count wrong ones, and otherwise 0. */
+    int passwordVersion() {
+        return limits.concernsLogins() ? passwordHash.hashCode() << 1 | 1 : 0;
+    }
+
     /** Returns whether the proxy supports the account's authentication plugin. */
     boolean hasSupportedPlugin() {
         return method.equals(NativePassword.NAME) || method.equals(CachingSha2Password.NAME);

@@ -75,11 +75,17 @@ public interface Accounts {
      *     empty for the cluster's own account, which nodes use from any address
      * @param local whether the account is limited to clients on the engine's machine
      * @param limits the limits that the engine enforces only on a connection that has not been reset
+     * @param passwordVersion a number that changes with the password if the engine counts wrong ones, and otherwise 0
      */
-    record Account(String user, Optional<String> identity, boolean local, AccountLimits limits) {
+    record Account(String user, Optional<String> identity, boolean local, AccountLimits limits, int passwordVersion) {
         /** Creates an account without resource limits. */
         public Account(String user, Optional<String> identity, boolean local) {
-            this(user, identity, local, AccountLimits.NONE);
+            this(user, identity, local, AccountLimits.NONE, 0);
+        }
+
+        @Override
+        public String toString() {
+            return identity.orElse(user);
         }
     }
 

@@ -112,7 +112,8 @@ public final class PeerLogin {
                 name,
                 Optional.ofNullable(attributes.get(IDENTITY_ATTRIBUTE)),
                 attributes.containsKey(LOCAL_ATTRIBUTE),
-                AccountLimits.valueOf(attributes.getOrDefault(LIMITS_ATTRIBUTE, AccountLimits.NONE.name())));
+                AccountLimits.valueOf(attributes.getOrDefault(LIMITS_ATTRIBUTE, AccountLimits.NONE.name())),
+                0);
         return Optional.of(
                 new SessionLogin.Principal(account, decode(secret), address, attributes.containsKey(TLS_ATTRIBUTE)));
     }

@@ -25,6 +25,8 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,7 @@ public final class Session {
 
     private Capabilities capabilities = Capabilities.NONE;
     private Map<String, String> attributes = Map.of();
+    private @Nullable Accounts accounts;
     private @Nullable SessionLogin login;
     private @Nullable Nonce nonce;
     private @Nullable TextRow replica;
@@ -70,6 +73,29 @@ public final class Session {
     /** Sets the account and the collation with which backends log in. */
     public void logIn(SessionLogin.Principal principal, int collation) {
         login = new SessionLogin(capabilities, attributes, collation, principal);
+    }
+
+    /** Sets the accounts in which {@link #hasFormerPassword} looks. */
+    public void accounts(Accounts source) {
+        accounts = source;
+    }
+
+    /**
+     * Returns whether the password has changed since the login, if the engine would count it as a wrong one. Completes
+     * on the event loop, and never fails.
+     */
+    public CompletionStage<Boolean> hasFormerPassword(SessionLogin.Principal principal) {
+        Accounts.Account account = principal.account();
+        if (accounts == null || account.passwordVersion() == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return accounts.find(account.user(), principal.address())
+                .handleAsync(
+                        (found, failure) -> failure == null
+                                && found.map(entry -> entry.account().passwordVersion())
+                                        .filter(version -> version != 0 && version != account.passwordVersion())
+                                        .isPresent(),
+                        channel().eventLoop());
     }
 
     /** Makes new backends use the engine's default collation. */

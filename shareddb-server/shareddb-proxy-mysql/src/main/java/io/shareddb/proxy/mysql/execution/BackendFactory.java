@@ -226,7 +226,11 @@ final class BackendFactory {
     }
 
     private CompletionStage<Result> connect(Attempt attempt) {
-        return openConnection(attempt)
+        // After a change of password, the logins of open sessions must not get the account blocked.
+        return session.hasFormerPassword(attempt.login().principal())
+                .thenCompose(former -> former
+                        ? CompletableFuture.<Backend>failedFuture(new SqlException(ProxyErrors.passwordChanged()))
+                        : openConnection(attempt))
                 .handle((backend, failure) ->
                         failure == null ? onConnected(backend, attempt) : onConnectFailed(attempt, failure))
                 .thenCompose(result -> result);

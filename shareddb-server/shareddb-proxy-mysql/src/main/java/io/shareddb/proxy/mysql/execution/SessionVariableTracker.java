@@ -38,6 +38,9 @@ final class SessionVariableTracker {
 
     private static final Pattern VARIABLE = Pattern.compile("[a-z0-9_]+");
 
+    private static final Pattern SET_ROLE = Pattern.compile("(?i)\\s*+SET\\s++ROLE\\b[^;]*+;?\\s*+");
+    private static final String UNIQUE_CHECKS = "unique_checks";
+
     private final Session session;
     private final SessionState state;
     private final Backend backend;
@@ -79,8 +82,12 @@ final class SessionVariableTracker {
             recordReported(response.reported(), statement);
         }
         markUpToDateIf(upToDate);
+        keepUniqueChecks(response);
         if (!response.failed()) {
             state.pins().removeReleasedBy(statement);
+            if (statement.mayPin() && SET_ROLE.matcher(request.executedText()).matches()) {
+                state.roleStatement(request.executedText());
+            }
         }
         for (String name : state.pins().locksToVerify(statement)) {
             state.deferred().add(backend, "IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()", result -> result.value()
@@ -104,6 +111,21 @@ final class SessionVariableTracker {
             fetchLeaderSeq().thenRun(() -> refreshProgramState(response));
         } else {
             refreshProgramState(response);
+        }
+    }
+
+    /**
+     * Turns {@code unique_checks} on again before the session's next statement. With that variable and
+     * {@code foreign_key_checks} off, MariaDB fills an empty table without undo records, and a duplicate key then
+     * discards rows whose events stay in the binlog. An applier fails on such a duplicate too.
+     */
+    private void keepUniqueChecks(ResponseListener response) {
+        Statement statement = response.request().statement();
+        if (backend.isMariaDb()
+                && (statement.settingNames().contains(UNIQUE_CHECKS)
+                        || statement.variables().contains(UNIQUE_CHECKS)
+                        || response.reported().variables().containsKey(UNIQUE_CHECKS))) {
+            state.variables().add(List.of(UNIQUE_CHECKS), "SET SESSION " + UNIQUE_CHECKS + " = 1", false);
         }
     }
 
@@ -234,6 +256,9 @@ final class SessionVariableTracker {
     }
 
     private void scheduleQuery(String variable) {
+        if (variable.equals(UNIQUE_CHECKS) && backend.isMariaDb()) {
+            return; // The session does not keep its value.
+        }
         boolean tracker = TrackedChanges.isTrackingVariable(variable);
         if (tracker && session.isPeer()) {
             // The forwarding proxy queries the value later, so this backend must keep it.

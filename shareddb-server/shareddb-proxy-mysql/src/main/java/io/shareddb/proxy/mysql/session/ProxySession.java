@@ -45,6 +45,7 @@ import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -296,10 +297,18 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     }
 
     private void reset() {
+        Optional<String> role = session.state().roleStatement().filter(sql -> !session.isPeer());
         CompletionStage<?> released = starter.releaseLocks();
         starter.reset();
         var unused = released.thenRun(() -> {
-            if (!session.isClosed()) {
+            if (session.isClosed()) {
+                return;
+            }
+            if (role.isPresent()) { // An engine's reset keeps the roles. The statement's answer serves as the reset's.
+                run(parser.parse(
+                        CommandCode.QUERY,
+                        InternalQuery.queryPacket(session.channel().alloc(), role.get(), session.capabilities())));
+            } else {
                 client.reply(OkPacket.of(session.state().lastStatus()));
             }
         });

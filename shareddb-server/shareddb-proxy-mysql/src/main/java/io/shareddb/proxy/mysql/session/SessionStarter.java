@@ -113,6 +113,7 @@ public final class SessionStarter {
         boolean fitsLogin = collation <= SessionLogin.MAX_COLLATION;
         int loginCollation = fitsLogin ? collation : Collation.UTF8MB4_GENERAL_CI;
         session.logIn(principal, loginCollation);
+        session.accounts(auth.accounts());
         resetState(database == null ? "" : database);
         if (!fitsLogin) {
             session.state()

@@ -46,8 +46,7 @@ public final class SessionState {
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private AccountLimits limits = AccountLimits.NONE;
-    private boolean mayLoadInBulk;
-    private boolean writesEvents;
+    private Optional<String> roleStatement = Optional.empty();
     private boolean hiddenState;
     private boolean knowsConnectionId;
     private boolean showsEngineId;
@@ -105,22 +104,13 @@ public final class SessionState {
         limits = ofAccount;
     }
 
-    /** Returns whether a statement that {@link #variables} does not record may have assigned {@code unique_checks}. */
-    public boolean mayLoadInBulk() {
-        return mayLoadInBulk;
+    /** Returns the last {@code SET ROLE} that has succeeded, one character per byte. */
+    public Optional<String> roleStatement() {
+        return roleStatement;
     }
 
-    public void markMayLoadInBulk() {
-        mayLoadInBulk = true;
-    }
-
-    /** Returns whether the session has sent a {@code BINLOG} statement, as an undo, a restore or an import does. */
-    public boolean writesEvents() {
-        return writesEvents;
-    }
-
-    public void markWritesEvents() {
-        writesEvents = true;
+    public void roleStatement(String sql) {
+        roleStatement = Optional.of(sql);
     }
 
     public SessionSettings variables() {

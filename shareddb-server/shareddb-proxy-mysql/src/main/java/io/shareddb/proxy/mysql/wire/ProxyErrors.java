@@ -87,6 +87,10 @@ public final class ProxyErrors {
                         + "; make the client's account the most specific one for that address too");
     }
 
+    public static ErrPacket passwordChanged() {
+        return new ErrPacket(1045, "28000", "Access denied: the password has changed since this session's login");
+    }
+
     /** Returns the error for a session whose name and address have come to match another account. */
     public static ErrPacket otherAccount(String found, String expected) {
         return new ErrPacket(1045, "28000", "Access denied: the login matches " + found + " instead of " + expected);

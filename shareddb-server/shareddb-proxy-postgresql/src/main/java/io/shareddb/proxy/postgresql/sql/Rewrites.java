@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,6 +21,22 @@ public final class Rewrites {
     /** A role in the output of {@code pg_dumpall}. Only a superuser may mention three of these attributes. */
     private static final Pattern DUMPED_ROLE = Pattern.compile("\\A(ALTER ROLE (?:\\w+|\"[^\"]+\") WITH) NOSUPERUSER"
             + "( \\w*INHERIT \\w*CREATEROLE \\w*CREATEDB \\w*LOGIN)(?: NOREPLICATION|( REPLICATION)) NOBYPASSRLS");
+
+    /** The keywords that can follow the name of the table in {@code SELECT INTO}. */
+    private static final Set<String> AFTER_TARGET = Set.of(
+            "from",
+            "where",
+            "group",
+            "having",
+            "window",
+            "order",
+            "limit",
+            "offset",
+            "fetch",
+            "for",
+            "union",
+            "intersect",
+            "except");
 
     private Rewrites() {}
 
@@ -40,7 +57,7 @@ public final class Rewrites {
         int end = all.indexOf(0, start);
         String text = all.substring(start, end);
         if (mayBeUnlogged) {
-            text = keepLogged(text, syntax);
+            text = keepLogged(text, syntax, /* inBlock= */ false);
         }
         if (sql.has(Effect.SUBSCRIBES)) {
             text = subscribeSynchronously(text, syntax);
@@ -56,19 +73,28 @@ public final class Rewrites {
     }
 
     /** Removes the requests for unlogged relations, whose content no other node would get. Keeps all offsets. */
-    private static String keepLogged(String text, Classifier.Syntax syntax) {
+    private static String keepLogged(String text, Classifier.Syntax syntax, boolean inBlock) {
         Lexer lexer = new Lexer(text.getBytes(ISO_8859_1), 0, text.length(), syntax.backslashEscapes());
         StringBuilder changed = new StringBuilder(text);
         Token verb = Token.END;
         Token previous = Token.END;
         for (Token token = lexer.next(); !token.isEnd(); previous = token, token = lexer.next()) {
             verb = previous.isEnd() || previous.is(";") ? token : verb;
+            if (!inBlock && verb.is("do") && token.kind() == Token.Kind.STRING && text.startsWith("$", token.end())) {
+                String body = text.substring(token.start(), token.end());
+                changed.replace(token.start(), token.end(), keepLogged(body, syntax, /* inBlock= */ true));
+            }
             if (!token.is("unlogged")) {
                 continue;
             }
             Token next = lexer.fork().next();
             // The word is not reserved, so it may also name a table, a column or a setting.
-            if (previous.is("create") && (next.is("table") || next.is("sequence"))) {
+            boolean selectsInto = !inBlock
+                    && verb.is("select")
+                    && previous.is("into")
+                    && next.isName()
+                    && !next.isAnyOf(AFTER_TARGET);
+            if (selectsInto || (previous.is("create") && (next.is("table") || next.is("sequence")))) {
                 changed.replace(token.start(), token.end(), "        ");
             } else if (verb.is("alter") && previous.is("set") && (next.isEnd() || next.is(";") || next.is(","))) {
                 changed.replace(token.start(), token.end(), "  LOGGED");

@@ -110,6 +110,10 @@ class ClassifierTest {
             SELECT 1; create /**/ Unlogged table t ()           | SELECT 1; create /**/          table t ()
             ALTER TABLE t SET UNLOGGED, ADD unlogged int        | ALTER TABLE t SET   LOGGED, ADD unlogged int
             UPDATE t SET unlogged = 'CREATE UNLOGGED TABLE t ()'                       |
+            SELECT 1 INTO UNLOGGED t                            | SELECT 1 INTO          t
+            SELECT a INTO unlogged FROM t                                              |
+            DO $$ BEGIN CREATE UNLOGGED TABLE t (); END $$      | DO $$ BEGIN CREATE          TABLE t (); END $$
+            DO 'BEGIN INSERT INTO t VALUES (''CREATE UNLOGGED TABLE''); END'           |
             CREATE TABLE unlogged (unlogged int)                                       |
             """)
     void onlyPlainAssignmentsAndDefinitionsAreRewritten(String sql, @Nullable String expected) {
