@@ -81,6 +81,7 @@ public final class Execution {
     private boolean prefersLeader;
     private boolean refusedLocally;
     private boolean databaseUnavailable;
+    private boolean endedBulkMode;
     private Tracing tracing = Tracing.PENDING;
     private long programsVersion;
     private long acknowledgedSeq = -1; // The highest sequence number that the node had acknowledged at the start.
@@ -341,6 +342,15 @@ public final class Execution {
 
     void markDatabaseUnavailable() {
         databaseUnavailable = true;
+    }
+
+    /** Returns whether the {@link BulkInsertGuard} has run. */
+    boolean hasEndedBulkMode() {
+        return endedBulkMode;
+    }
+
+    void markBulkModeEnded() {
+        endedBulkMode = true;
     }
 
     /** Returns whether the local engine rejected the statement as a write, regardless of its classification. */

@@ -153,6 +153,7 @@ final class ExecutionSteps implements Execution.Listener {
         this.currentReads = new CurrentReads(session, readGate, watermark);
         SessionSync sync = new SessionSync(session, readGate);
         ProgramSteps programs = new ProgramSteps(session);
+        BulkInsertGuard bulkInserts = new BulkInsertGuard(session);
         AutocommitWrapper wrapper = continuity.wrapper();
         this.steps = List.of(
                 // Choose a backend.
@@ -188,6 +189,7 @@ final class ExecutionSteps implements Execution.Listener {
                 new Step(ON_LEADER, pass -> programs.requireDefinitions(pass.execution, pass.command())),
                 new Step(ON_LEADER, pass -> programs.predictEffects(pass.command())),
                 new Step(ON_LEADER, pass -> programs.proveValues(pass.execution, pass.command(), pass.backend())),
+                new Step(ON_LEADER, pass -> bulkInserts.run(pass.execution, pass.command(), pass.backend())),
                 new Step(ON_LEADER, this::announceLocks),
                 new Step(ON_LEADER, pass -> enginePath.writeMarker(pass.execution, pass.command(), pass.backend())),
                 new Step(ALWAYS, this::send));

@@ -39,7 +39,6 @@ final class SessionVariableTracker {
     private static final Pattern VARIABLE = Pattern.compile("[a-z0-9_]+");
 
     private static final Pattern SET_ROLE = Pattern.compile("(?i)\\s*+SET\\s++ROLE\\b[^;]*+;?\\s*+");
-    private static final String UNIQUE_CHECKS = "unique_checks";
 
     private final Session session;
     private final SessionState state;
@@ -82,7 +81,6 @@ final class SessionVariableTracker {
             recordReported(response.reported(), statement);
         }
         markUpToDateIf(upToDate);
-        keepUniqueChecks(response);
         if (!response.failed()) {
             state.pins().removeReleasedBy(statement);
             if (statement.mayPin() && SET_ROLE.matcher(request.executedText()).matches()) {
@@ -111,21 +109,6 @@ final class SessionVariableTracker {
             fetchLeaderSeq().thenRun(() -> refreshProgramState(response));
         } else {
             refreshProgramState(response);
-        }
-    }
-
-    /**
-     * Turns {@code unique_checks} on again before the session's next statement. With that variable and
-     * {@code foreign_key_checks} off, MariaDB fills an empty table without undo records, and a duplicate key then
-     * discards rows whose events stay in the binlog. An applier fails on such a duplicate too.
-     */
-    private void keepUniqueChecks(ResponseListener response) {
-        Statement statement = response.request().statement();
-        if (backend.isMariaDb()
-                && (statement.settingNames().contains(UNIQUE_CHECKS)
-                        || statement.variables().contains(UNIQUE_CHECKS)
-                        || response.reported().variables().containsKey(UNIQUE_CHECKS))) {
-            state.variables().add(List.of(UNIQUE_CHECKS), "SET SESSION " + UNIQUE_CHECKS + " = 1", false);
         }
     }
 
@@ -256,9 +239,6 @@ final class SessionVariableTracker {
     }
 
     private void scheduleQuery(String variable) {
-        if (variable.equals(UNIQUE_CHECKS) && backend.isMariaDb()) {
-            return; // The session does not keep its value.
-        }
         boolean tracker = TrackedChanges.isTrackingVariable(variable);
         if (tracker && session.isPeer()) {
             // The forwarding proxy queries the value later, so this backend must keep it.

@@ -125,6 +125,13 @@ public final class SessionSettings {
         return readsUncommitted;
     }
 
+    /** Returns the recorded statements that assign {@code variable}, whose name is in lower case. */
+    public Stream<String> statementsFor(String variable) {
+        return entries.stream()
+                .filter(entry -> entry.names().contains(variable))
+                .map(Entry::sql);
+    }
+
     /** Returns the value of {@code SET wait_timeout}, or empty if the session has not set it. */
     public Optional<Duration> waitTimeout() {
         return Optional.ofNullable(waitTimeout);

@@ -47,6 +47,7 @@ public final class SessionState {
     private ClientCharset charset = ClientCharset.PLAIN;
     private AccountLimits limits = AccountLimits.NONE;
     private Optional<String> roleStatement = Optional.empty();
+    private boolean mayLoadInBulk;
     private boolean hiddenState;
     private boolean knowsConnectionId;
     private boolean showsEngineId;
@@ -111,6 +112,15 @@ public final class SessionState {
 
     public void roleStatement(String sql) {
         roleStatement = Optional.of(sql);
+    }
+
+    /** Returns whether a statement that {@link #variables} does not record may have assigned {@code unique_checks}. */
+    public boolean mayLoadInBulk() {
+        return mayLoadInBulk;
+    }
+
+    public void markMayLoadInBulk() {
+        mayLoadInBulk = true;
     }
 
     public SessionSettings variables() {
