@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the databases of a primary the catalog objects that a new cluster has from its start. The internal database comes
- * last, so its objects show that the upgrade is complete, also after a restore. Immutable; methods block.
+ * Gives the databases of a primary the catalog objects that a new cluster has from its start. The internal database
+ * comes last, so its objects show that the upgrade is complete, also after a restore. Immutable; methods block.
  */
 record CatalogUpgrade(RunningServer server) {
     private static final Logger log = LoggerFactory.getLogger(CatalogUpgrade.class);

@@ -5,12 +5,11 @@ import io.shareddb.engine.history.origin.Origin;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.command.ClientCommand;
-import io.shareddb.proxy.mysql.command.DisplayedStatement;
 import io.shareddb.proxy.mysql.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,17 +28,18 @@ public final class CommitAttribution {
         this.session = session;
     }
 
-    /** Called when the engine has executed {@code request}, or its first statement. */
-    public void onExecuted(ClientCommand request) {
-        Statement statement = request.statement();
+    /**
+     * Called when the engine has executed a command, or its first statement.
+     *
+     * @param summary the text to record, which is computed only if the history keeps it
+     */
+    public void onExecuted(Statement statement, Supplier<@Nullable String> summary) {
         if (!(statement.changesRows() || statement.callsRoutine())
                 || statements.size() > MAX_STATEMENTS
                 || history().filter(NodeHistory::recordsStatements).isEmpty()) {
             return;
         }
-        String text = statements.size() < MAX_STATEMENTS
-                ? DisplayedStatement.of(request).summary()
-                : null;
+        String text = statements.size() < MAX_STATEMENTS ? summary.get() : null;
         statements.add(text == null ? "…" : TransactionDecoder.withoutCredentials(text));
     }
 

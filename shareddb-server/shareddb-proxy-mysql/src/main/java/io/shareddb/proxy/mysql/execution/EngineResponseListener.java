@@ -14,6 +14,7 @@ import io.shareddb.proxy.mysql.client.CommitAttribution;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.command.ClientCommand;
+import io.shareddb.proxy.mysql.command.DisplayedStatement;
 import io.shareddb.proxy.mysql.policy.CommitPolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.Statement;
@@ -132,7 +133,8 @@ final class EngineResponseListener extends ResponseListener {
     @Override
     boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq) {
         if (results == Results.NONE && backend.route().role() == ConnectionRole.WRITER) {
-            attribution.onExecuted(request);
+            attribution.onExecuted(request.statement(), () -> DisplayedStatement.of(request)
+                    .summary());
         }
         results = ok.status().has(StatusFlag.MORE_RESULTS) ? Results.MORE : Results.LAST;
         if (gtid != null && recordCommit(gtid, seq) == CommitPolicy.Check.AWAIT_LOG) {
