@@ -100,7 +100,7 @@
     <!-- Build. -->
     <errorprone.version>2.42.0</errorprone.version> <!-- the last that runs on JDK 17 -->
     <nullaway.version>0.12.15</nullaway.version>
-    <palantir.version>2.80.0</palantir.version>
+    <palantir.version>2.103.0</palantir.version>
     <spotless.version>3.12.0</spotless.version>
 
     <!-- The tier of tests. These defaults are the README's command; the profiles below override them. -->

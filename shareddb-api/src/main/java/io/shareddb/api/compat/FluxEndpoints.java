@@ -105,12 +105,11 @@ public final class FluxEndpoints implements EndpointGroup {
 
     private Status status() {
         NodeStatus localStatus = service.status();
-        String status =
-                switch (localStatus.state()) {
-                    case LEADING, FOLLOWING, DRAINING -> localStatus.leader() == null ? "INIT" : "OK";
-                    case STALLED, RESEEDING -> "SYNC";
-                    case STARTING, STOPPED, FAILED -> "INIT";
-                };
+        String status = switch (localStatus.state()) {
+            case LEADING, FOLLOWING, DRAINING -> localStatus.leader() == null ? "INIT" : "OK";
+            case STALLED, RESEEDING -> "SYNC";
+            case STARTING, STOPPED, FAILED -> "INIT";
+        };
         return new Status(status, localStatus.appliedSeq(), address(localStatus.leader()), -1, nodes());
     }
 

@@ -52,8 +52,9 @@ final class PeerScanner {
     /** Returns the reports of all responding peers by id, excluding this node and nodes of other clusters. */
     Map<NodeId, PeerReport> scan() {
         Set<PeerAddress> addresses = new LinkedHashSet<>(discovery.addresses());
-        localNode.acceptedPlan().ifPresent(plan -> plan.members()
-                .forEach(member -> addresses.add(member.clusterAddress())));
+        localNode
+                .acceptedPlan()
+                .ifPresent(plan -> plan.members().forEach(member -> addresses.add(member.clusterAddress())));
         if (localNode.isRejoining()) {
             MemberDirectory.load(store)
                     .ifPresent(members -> members.forEach(member -> addresses.add(member.clusterAddress())));

@@ -96,9 +96,10 @@ final class RebootstrapRules {
      */
     private static Optional<Orphan> mostAdvanced(List<Orphan> orphans) {
         return orphans.stream()
-                .filter(one -> orphans.stream().allMatch(other -> one.previous()
-                        .progress()
-                        .includes(other.previous().progress())))
+                .filter(one -> orphans.stream()
+                        .allMatch(other -> one.previous()
+                                .progress()
+                                .includes(other.previous().progress())))
                 .max(Comparator.comparing(orphan -> orphan.previous().writable()));
     }
 

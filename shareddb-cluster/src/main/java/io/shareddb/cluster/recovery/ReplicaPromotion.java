@@ -101,16 +101,15 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
      * @param replicaSet whether the engines replicate by themselves, so that the log cannot complete their data
      */
     public static Optional<String> findObstacle(NodeStatus status, boolean replicaSet) {
-        boolean usable =
-                switch (status.state()) {
-                    case FOLLOWING, STALLED, DRAINING -> !status.conditions().contains(NodeStatus.Condition.HALTED);
-                    // After a restart without a leader, the engine can be ahead of the commits that the node knows of.
-                    case STARTING ->
-                        !replicaSet
-                                && status.engine() != null
-                                && status.conditions().stream().allMatch(NodeStatus.Condition.WARNING::equals);
-                    case LEADING, RESEEDING, STOPPED, FAILED -> false;
-                };
+        boolean usable = switch (status.state()) {
+            case FOLLOWING, STALLED, DRAINING -> !status.conditions().contains(NodeStatus.Condition.HALTED);
+            // After a restart without a leader, the engine can be ahead of the commits that the node knows of.
+            case STARTING ->
+                !replicaSet
+                        && status.engine() != null
+                        && status.conditions().stream().allMatch(NodeStatus.Condition.WARNING::equals);
+            case LEADING, RESEEDING, STOPPED, FAILED -> false;
+        };
         return usable ? Optional.empty() : Optional.of("it is " + status.state() + ": " + status.reason());
     }
 

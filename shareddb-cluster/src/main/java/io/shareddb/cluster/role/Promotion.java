@@ -187,8 +187,9 @@ final class Promotion {
     }
 
     private boolean isFullyCommitted(EngineState state, CommitPoint committed) {
-        return state.originated().map(dependencies.history()::isCommitted).orElseGet(() -> state.applied()
-                .equals(committed.position()));
+        return state.originated()
+                .map(dependencies.history()::isCommitted)
+                .orElseGet(() -> state.applied().equals(committed.position()));
     }
 
     /** Stops acknowledging the engine's commits. Idempotent. */

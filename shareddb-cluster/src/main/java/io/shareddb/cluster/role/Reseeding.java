@@ -259,17 +259,12 @@ final class Reseeding {
         if (replayPolicy == ReplayPolicy.FIRST && !unconfirmed.isEmpty()) {
             replayPolicy = ReplayPolicy.LAST; // A replay would compute the unconfirmed rows again.
         }
-        boolean useReplay =
-                switch (replayPolicy) {
-                    case FIRST -> canReplay(lastResort);
-                    case LAST ->
-                        (lastResort
-                                        || !context.dependencies()
-                                                .snapshotInstaller()
-                                                .hasDonor())
-                                && canReplay(lastResort);
-                    case NEVER -> false;
-                };
+        boolean useReplay = switch (replayPolicy) {
+            case FIRST -> canReplay(lastResort);
+            case LAST ->
+                (lastResort || !context.dependencies().snapshotInstaller().hasDonor()) && canReplay(lastResort);
+            case NEVER -> false;
+        };
         // Attempts alternate, because the engine may be unable to use the files, and some objects stop a row copy.
         Optional<FileSnapshots> files =
                 backOff.failures() % 2 == 0 || context.physicalReplica().isPresent()

@@ -50,9 +50,11 @@ public final class StaleReadPolicy {
      * while the node serves reads. Reads that accept stale data are never refused.
      */
     public Optional<Duration> refusesReads() {
-        return leaderlessTimer.duration().filter(elapsed -> staleReadLimit
-                .filter(limit -> elapsed.compareTo(limit) >= 0)
-                .isPresent());
+        return leaderlessTimer
+                .duration()
+                .filter(elapsed -> staleReadLimit
+                        .filter(limit -> elapsed.compareTo(limit) >= 0)
+                        .isPresent());
     }
 
     /** Returns whether the node serves reads without a leader for any length of time. */

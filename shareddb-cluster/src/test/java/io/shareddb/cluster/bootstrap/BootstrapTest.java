@@ -346,11 +346,12 @@ class BootstrapTest {
         cluster.nodes.get(1).content = Optional.of(content("shop", 120));
         cluster.nodes.forEach(Node::start);
         cluster.pollAll(4);
-        assertThat(cluster.nodes).allMatch(node -> cluster.nodes
-                .get(1)
-                .member()
-                .id()
-                .equals(node.formed().orElseThrow().adopted()));
+        assertThat(cluster.nodes)
+                .allMatch(node -> cluster.nodes
+                        .get(1)
+                        .member()
+                        .id()
+                        .equals(node.formed().orElseThrow().adopted()));
     }
 
     @Test
@@ -415,8 +416,9 @@ class BootstrapTest {
         cluster.nodes.get(2).digest = new ContentDigest(Map.of(), 12, 40, false);
         cluster.nodes.forEach(Node::start);
         cluster.pollAll(4);
-        assertThat(cluster.nodes).allMatch(node -> node.reason()
-                .contains("The engines are being compared: node3 has read 12 of 40 tables"));
+        assertThat(cluster.nodes)
+                .allMatch(node ->
+                        node.reason().contains("The engines are being compared: node3 has read 12 of 40 tables"));
     }
 
     @Test
@@ -435,8 +437,9 @@ class BootstrapTest {
         assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
         cluster.nodes.get(1).engineKind = EngineKind.of("MariaDB", "11.4.9-MariaDB");
         cluster.pollAll(4);
-        assertThat(cluster.nodes).as("a different patch version").allMatch(node -> node.formed()
-                .isPresent());
+        assertThat(cluster.nodes)
+                .as("a different patch version")
+                .allMatch(node -> node.formed().isPresent());
     }
 
     @Test
@@ -445,11 +448,12 @@ class BootstrapTest {
         cluster.nodes.forEach(node -> node.adopt = "node3");
         cluster.nodes.forEach(Node::start);
         cluster.pollAll(4);
-        assertThat(cluster.nodes).allMatch(node -> cluster.nodes
-                .get(2)
-                .member()
-                .id()
-                .equals(node.formed().orElseThrow().adopted()));
+        assertThat(cluster.nodes)
+                .allMatch(node -> cluster.nodes
+                        .get(2)
+                        .member()
+                        .id()
+                        .equals(node.formed().orElseThrow().adopted()));
     }
 
     @Test

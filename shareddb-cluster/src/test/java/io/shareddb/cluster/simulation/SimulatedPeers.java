@@ -84,9 +84,11 @@ final class SimulatedPeers implements PeerClient {
     }
 
     CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request) {
-        return send(leader, peer -> peer.membership()
-                .replace(new NodeId(request.node()), Objects.requireNonNull(request.replacing()))
-                .thenApply(members -> request));
+        return send(
+                leader,
+                peer -> peer.membership()
+                        .replace(new NodeId(request.node()), Objects.requireNonNull(request.replacing()))
+                        .thenApply(members -> request));
     }
 
     @Override

@@ -96,9 +96,11 @@ class ToyEngineTest {
             for (String key : keys) {
                 write(leader, key);
             }
-            await("no running node retains entry " + nextIndex, () -> nodes.stream()
-                    .flatMap(node -> node.log().stream())
-                    .allMatch(log -> log.firstIndex() > nextIndex));
+            await(
+                    "no running node retains entry " + nextIndex,
+                    () -> nodes.stream()
+                            .flatMap(node -> node.log().stream())
+                            .allMatch(log -> log.firstIndex() > nextIndex));
 
             lagging.start();
 
@@ -162,9 +164,11 @@ class ToyEngineTest {
 
     private void awaitKeysOnRunningNodes(String... keys) {
         Set<String> expected = Set.of(keys);
-        await("every running engine holds " + List.of(keys), () -> nodes.stream()
-                .filter(ModelNode::isUp)
-                .allMatch(node -> node.engine().disk().rows().keySet().equals(expected)));
+        await(
+                "every running engine holds " + List.of(keys),
+                () -> nodes.stream()
+                        .filter(ModelNode::isUp)
+                        .allMatch(node -> node.engine().disk().rows().keySet().equals(expected)));
     }
 
     private void await(String description, BooleanSupplier condition) {

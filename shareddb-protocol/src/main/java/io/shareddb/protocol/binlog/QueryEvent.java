@@ -122,21 +122,19 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
         while (position < end) {
             int code = event.getUnsignedByte(position++);
             int first = event.getUnsignedByte(position);
-            int bytes =
-                    switch (code) {
-                        case EXPLICIT_DEFAULTS, ALTER_PHASE -> 1;
-                        case LOCALE, UTF8MB4_COLLATION, 8 -> 2; // 8: the database's collation
-                        case MICROSECONDS, MARIADB_MICROSECONDS -> 3;
-                        case FLAGS, AUTO_INCREMENT -> 4;
-                        case CHARSET -> 6;
-                        case SQL_MODE, 9, 17, 129 -> 8; // the updated tables, and each product's XID
-                        case TIME_ZONE, 6 -> 1 + first; // 6: the catalog
-                        case 11 ->
-                            2 + first + event.getUnsignedByte(Math.min(end, position + 1 + first)); // the invoker
-                        case 12 -> skipNames(event, position + 1, first == 254 ? 0 : first) - position; // the databases
-                        case 131 -> 1 + 4 * first; // the default collations
-                        default -> end;
-                    };
+            int bytes = switch (code) {
+                case EXPLICIT_DEFAULTS, ALTER_PHASE -> 1;
+                case LOCALE, UTF8MB4_COLLATION, 8 -> 2; // 8: the database's collation
+                case MICROSECONDS, MARIADB_MICROSECONDS -> 3;
+                case FLAGS, AUTO_INCREMENT -> 4;
+                case CHARSET -> 6;
+                case SQL_MODE, 9, 17, 129 -> 8; // the updated tables, and each product's XID
+                case TIME_ZONE, 6 -> 1 + first; // 6: the catalog
+                case 11 -> 2 + first + event.getUnsignedByte(Math.min(end, position + 1 + first)); // the invoker
+                case 12 -> skipNames(event, position + 1, first == 254 ? 0 : first) - position; // the databases
+                case 131 -> 1 + 4 * first; // the default collations
+                default -> end;
+            };
             if (code == wanted && position + bytes <= end) {
                 return position;
             }

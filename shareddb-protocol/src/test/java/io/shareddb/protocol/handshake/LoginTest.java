@@ -242,15 +242,17 @@ class LoginTest {
     void clientLackingDefaultMethodIsSwitchedToItsOwnMethod(String kind) throws Exception {
         InetSocketAddress server = serve(serverConfig(), credential(kind, "secret2"));
         LinkedBlockingQueue<String> received = new LinkedBlockingQueue<>();
-        Channel channel = loopback.connect(server, pipeline -> pipeline.addLast(
-                        new LengthFieldBasedFrameDecoder(ByteOrder.LITTLE_ENDIAN, 1024, 0, 3, 1, 0, true))
-                .addLast(new ChannelInboundHandlerAdapter() {
-                    @Override
-                    public void channelRead(ChannelHandlerContext ctx, Object packet) {
-                        received.add(((ByteBuf) packet).toString(StandardCharsets.ISO_8859_1));
-                        ((ByteBuf) packet).release();
-                    }
-                }));
+        Channel channel = loopback.connect(
+                server,
+                pipeline -> pipeline.addLast(
+                                new LengthFieldBasedFrameDecoder(ByteOrder.LITTLE_ENDIAN, 1024, 0, 3, 1, 0, true))
+                        .addLast(new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext ctx, Object packet) {
+                                received.add(((ByteBuf) packet).toString(StandardCharsets.ISO_8859_1));
+                                ((ByteBuf) packet).release();
+                            }
+                        }));
         assertThat(received.poll(60, TimeUnit.SECONDS)).contains("mysql_native_password");
         // Mimic the MySQL 9 client, which lacks mysql_native_password and does not respond to that method's nonce.
         LoginPacket recorded = LoginPacket.read(Golden.payload("login_mysql97_cli"));

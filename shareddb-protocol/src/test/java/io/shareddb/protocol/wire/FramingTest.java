@@ -96,8 +96,9 @@ class FramingTest {
     void wrongSequenceNumberFailsAndDiscardsLaterInput() {
         EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), MAX_PAYLOAD_BYTES));
         assertThatThrownBy(() -> channel.writeInbound(Golden.hex("010000 01 64 010000 00 64")))
-                .isInstanceOfSatisfying(MalformedPacketException.class, e -> assertThat(e.reason())
-                        .isEqualTo(Reason.OUT_OF_ORDER));
+                .isInstanceOfSatisfying(
+                        MalformedPacketException.class,
+                        e -> assertThat(e.reason()).isEqualTo(Reason.OUT_OF_ORDER));
         channel.writeInbound(Golden.hex("010000 00 64"));
         assertThat(readHex(channel)).isEmpty();
         channel.finishAndReleaseAll();
@@ -107,8 +108,9 @@ class FramingTest {
     void oversizedPayloadIsRejectedAtItsHeader() {
         EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), 10));
         assertThatThrownBy(() -> channel.writeInbound(Golden.hex("0b0000 00")))
-                .isInstanceOfSatisfying(MalformedPacketException.class, e -> assertThat(e.reason())
-                        .isEqualTo(Reason.TOO_LARGE));
+                .isInstanceOfSatisfying(
+                        MalformedPacketException.class,
+                        e -> assertThat(e.reason()).isEqualTo(Reason.TOO_LARGE));
         channel.finishAndReleaseAll();
     }
 

@@ -204,10 +204,12 @@ public final class TestCluster implements AutoCloseable {
         awaitHealthy();
         TestNode successor = follower();
         String request = "{\"to\":\"" + successor.name() + "\",\"force\":true}";
-        Poll.until(() -> "the leader can hand over to " + successor + "; " + describe(), TIMEOUT, () -> leader().send(
-                        "POST", "/v1/cluster/switchover?dryRun=true", request)
-                .body()
-                .contains("\"allowed\":true"));
+        Poll.until(
+                () -> "the leader can hand over to " + successor + "; " + describe(),
+                TIMEOUT,
+                () -> leader().send("POST", "/v1/cluster/switchover?dryRun=true", request)
+                        .body()
+                        .contains("\"allowed\":true"));
         HttpResponse<String> response = leader().send("POST", "/v1/cluster/switchover", request);
         if (response.statusCode() / 100 != 2) {
             throw new AssertionError("the switchover was refused: " + response.body());
@@ -279,9 +281,10 @@ public final class TestCluster implements AutoCloseable {
     /** Returns whether all nodes know that their peers serve and are in sync, which switchovers rely on. */
     private boolean peersAgree() {
         List<String> names = runningNodes().stream().map(TestNode::name).toList();
-        return runningNodes().stream().allMatch(node -> node.knownNames(peer ->
-                        isLeadingOrFollowing(peer) && peer.path("inSync").asBoolean(true))
-                .containsAll(names));
+        return runningNodes().stream()
+                .allMatch(node -> node.knownNames(peer -> isLeadingOrFollowing(peer)
+                                && peer.path("inSync").asBoolean(true))
+                        .containsAll(names));
     }
 
     private boolean enginesAreInSync() {

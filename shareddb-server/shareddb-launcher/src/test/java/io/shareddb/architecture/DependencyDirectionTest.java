@@ -125,9 +125,11 @@ class DependencyDirectionTest {
                 .that()
                 .doNotHaveSimpleName("PostgresSessions")
                 .should()
-                .callCodeUnitWhere(DescribedPredicate.describe("it opens a session", call -> call.getTarget()
-                        .getFullName()
-                        .matches("org.postgresql.(Driver|jdbc.PgConnection|.*DataSource).<init>.*"))));
+                .callCodeUnitWhere(DescribedPredicate.describe(
+                        "it opens a session",
+                        call -> call.getTarget()
+                                .getFullName()
+                                .matches("org.postgresql.(Driver|jdbc.PgConnection|.*DataSource).<init>.*"))));
         check(noClasses()
                 .that()
                 .resideInAPackage("..postgresql..")

@@ -95,9 +95,10 @@ class CommandLineTest {
     @Test
     void everyOptionHasADescription() {
         for (CommandLine command : commandTree(Main.commandLine()).toList()) {
-            assertThat(command.getCommandSpec().options()).allSatisfy(option -> assertThat(option.description())
-                    .as("%s %s", command.getCommandName(), option.longestName())
-                    .isNotEmpty());
+            assertThat(command.getCommandSpec().options())
+                    .allSatisfy(option -> assertThat(option.description())
+                            .as("%s %s", command.getCommandName(), option.longestName())
+                            .isNotEmpty());
         }
     }
 

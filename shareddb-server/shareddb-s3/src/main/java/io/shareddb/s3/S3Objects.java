@@ -120,9 +120,12 @@ public final class S3Objects implements ObjectStore {
     @Override
     public void list(String folder, String prefix, Visitor visitor) throws IOException {
         String path = root + folder;
-        var pages = run(folder, LIST_SECONDS, s3 -> s3.listObjectsV2Paginator(
-                        request -> request.bucket(bucket).delimiter("/").prefix(path + prefix))
-                .iterator());
+        var pages = run(
+                folder,
+                LIST_SECONDS,
+                s3 -> s3.listObjectsV2Paginator(
+                                request -> request.bucket(bucket).delimiter("/").prefix(path + prefix))
+                        .iterator());
         while (pages.hasNext()) {
             List<Entry> entries = run(folder, LIST_SECONDS, s3 -> {
                 var page = pages.next();
@@ -223,9 +226,12 @@ public final class S3Objects implements ObjectStore {
         List<String> lines = new ArrayList<>(
                 recorded.substring(0, recorded.lastIndexOf('\n') + 1).lines().toList());
         if (lines.isEmpty()) {
-            lines.add(run(key, SECONDS, s3 -> s3.createMultipartUpload(
-                            request -> request.bucket(bucket).key(root + key))
-                    .uploadId()));
+            lines.add(run(
+                    key,
+                    SECONDS,
+                    s3 -> s3.createMultipartUpload(
+                                    request -> request.bucket(bucket).key(root + key))
+                            .uploadId()));
         }
         Files.write(journal, lines);
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
@@ -237,8 +243,11 @@ public final class S3Objects implements ObjectStore {
                 var put = UploadPartRequest.builder().bucket(bucket).key(root + key);
                 put.uploadId(lines.get(0)).partNumber(lines.size()).contentMD5(Md5Utils.md5AsBase64(part));
                 int seconds = SECONDS + part.length / MIN_BYTES_PER_SECOND;
-                String etag = run(key, seconds, s3 -> s3.uploadPart(put.build(), RequestBody.fromBytes(part))
-                        .eTag());
+                String etag = run(
+                        key,
+                        seconds,
+                        s3 -> s3.uploadPart(put.build(), RequestBody.fromBytes(part))
+                                .eTag());
                 Files.write(journal, List.of(etag), StandardOpenOption.APPEND);
                 lines.add(etag);
             }

@@ -97,7 +97,11 @@ public final class BackupFeature implements AutoCloseable {
             scheduler.tick(Instant.now(), archive.flatMap(ContinuousArchive::protection));
         });
         RepeatedTask.schedule(
-                executor, monitor.idleDetector(), TICK_INTERVAL, "record the target", () -> archiveStatus()
+                executor,
+                monitor.idleDetector(),
+                TICK_INTERVAL,
+                "record the target",
+                () -> archiveStatus()
                         .filter(status -> status.toSeq() != null)
                         .ifPresent(status -> new KnownTarget(status.target()).write(host.store())));
         archive.ifPresent(this::startArchive);

@@ -33,9 +33,12 @@ public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Du
     }
 
     private Stream<Instant> timesAround(Instant now) {
-        return Stream.of(-1, 0, 1).flatMap(days -> times.stream()
-                .map(time ->
-                        now.atOffset(ZoneOffset.UTC).plusDays(days).with(time).toInstant()));
+        return Stream.of(-1, 0, 1)
+                .flatMap(days -> times.stream()
+                        .map(time -> now.atOffset(ZoneOffset.UTC)
+                                .plusDays(days)
+                                .with(time)
+                                .toInstant()));
     }
 
     /**

@@ -157,11 +157,13 @@ public final class Verifications {
 
     /** Returns the archive's status, with a problem if the verification that the target needs has failed. */
     Optional<ArchiveStatus> statusOf(ContinuousArchive archive) {
-        return archive.status().map(status -> findUnverifiedBase(archive)
-                .filter(base ->
-                        status.problem().isEmpty() && base.verification().reason() != null)
-                .map(base -> status.withProblem("the target has no verified backup, because the verification of "
-                        + base.id() + " failed (see shareddb event list)"))
-                .orElse(status));
+        return archive.status()
+                .map(status -> findUnverifiedBase(archive)
+                        .filter(base -> status.problem().isEmpty()
+                                && base.verification().reason() != null)
+                        .map(base ->
+                                status.withProblem("the target has no verified backup, because the verification of "
+                                        + base.id() + " failed (see shareddb event list)"))
+                        .orElse(status));
     }
 }

@@ -93,8 +93,9 @@ public final class Previews {
                     .build();
         }
         if (report.agreed() != null) {
-            boolean isMember = cluster.nodes().stream().anyMatch(node -> node.memberId()
-                    .equals(report.member().id().value()));
+            boolean isMember = cluster.nodes().stream()
+                    .anyMatch(
+                            node -> node.memberId().equals(report.member().id().value()));
             return (isMember
                             ? checks.ok(name + " is already a member.")
                             : checks.error(name + " already belongs to another cluster."))

@@ -316,8 +316,9 @@ public final class ClusterMonitor implements AutoCloseable {
             }
         }
         all.put("reads", reads);
-        Stream.concat(Stream.of(stats), peers.values().stream().map(peer -> peer.report()
-                        .figures()))
+        Stream.concat(
+                        Stream.of(stats),
+                        peers.values().stream().map(peer -> peer.report().figures()))
                 .filter(node -> node != null && node.commitP50Millis() != null)
                 .findFirst()
                 .ifPresent(leader -> {
@@ -456,9 +457,11 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Returns the archive's state according to the leader, if it has reported one. Does not block. */
     public Optional<ArchiveStatus> archiveStatus() {
-        return archiveSource.get().or(() -> Optional.ofNullable(state.status().leader())
-                .map(peers::get)
-                .map(leader -> leader.report().archive()));
+        return archiveSource
+                .get()
+                .or(() -> Optional.ofNullable(state.status().leader())
+                        .map(peers::get)
+                        .map(leader -> leader.report().archive()));
     }
 
     /** Returns whether the last conclusive self-check found differences. */
@@ -476,8 +479,9 @@ public final class ClusterMonitor implements AutoCloseable {
                 .map(ClusterEvent::at)
                 .findFirst();
         return fromEventLog
-                .or(() -> leadership.lastChange().map(change -> change.observedAt()
-                        .toString()))
+                .or(() -> leadership
+                        .lastChange()
+                        .map(change -> change.observedAt().toString()))
                 .orElse(null);
     }
 

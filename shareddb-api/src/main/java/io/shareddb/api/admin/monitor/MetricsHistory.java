@@ -87,8 +87,8 @@ public final class MetricsHistory {
         private void finishInterval() {
             if (!sums.isEmpty()) {
                 Map<String, Double> point = new LinkedHashMap<>();
-                sums.forEach(
-                        (name, sum) -> point.put(name, Math.round(sum / counts.getOrDefault(name, 1) * 100) / 100.0));
+                sums.forEach((name, sum) ->
+                        point.put(name, Math.round(sum / counts.getOrDefault(name, 1) * 100) / 100.0));
                 points.put(intervalEnd, point);
                 if (points.size() > maxPoints) {
                     points.pollFirstEntry();

@@ -235,19 +235,17 @@ public final class EndpointHandler implements HttpHandler {
 
     /** Returns the node to which the request must be forwarded, or empty if this node handles it. */
     private Optional<NodeId> forwardingTarget(Match match) {
-        NodeId node =
-                switch (match.endpoint().routing()) {
-                    case LOCAL, INTERNAL -> nodes.localId();
-                    case LEADER ->
-                        nodes.leader()
-                                .orElseThrow(() -> new ProblemException(new Problem(
-                                        503,
-                                        "no-leader",
-                                        "The cluster has no leader",
-                                        "only the leader can handle this request")));
-                    case NODE ->
-                        resolveNode(Request.percentDecode(match.parameters().getOrDefault("node", "")));
-                };
+        NodeId node = switch (match.endpoint().routing()) {
+            case LOCAL, INTERNAL -> nodes.localId();
+            case LEADER ->
+                nodes.leader()
+                        .orElseThrow(() -> new ProblemException(new Problem(
+                                503,
+                                "no-leader",
+                                "The cluster has no leader",
+                                "only the leader can handle this request")));
+            case NODE -> resolveNode(Request.percentDecode(match.parameters().getOrDefault("node", "")));
+        };
         return Optional.of(node).filter(other -> !other.equals(nodes.localId()));
     }
 

@@ -27,9 +27,11 @@ record SlowStatementList(List<SlowStatementView> items, List<String> missing) {
      */
     static SlowStatementList merge(List<NodeSlowStatement> all, List<String> missing) {
         Map<String, List<NodeSlowStatement>> peerReports = new HashMap<>();
-        all.stream().filter(NodeSlowStatement::peer).forEach(report -> peerReports
-                .computeIfAbsent(report.session(), session -> new ArrayList<>())
-                .add(report));
+        all.stream()
+                .filter(NodeSlowStatement::peer)
+                .forEach(report -> peerReports
+                        .computeIfAbsent(report.session(), session -> new ArrayList<>())
+                        .add(report));
         List<SlowStatementView> items = all.stream()
                 .filter(candidate -> !candidate.peer())
                 .sorted(Comparator.comparingDouble(

@@ -80,12 +80,11 @@ public final class StatementEndpoints implements EndpointGroup {
         Matcher range = RANGE.matcher(text);
         if (range.matches()) {
             long count = Long.parseLong(range.group(1));
-            Duration duration =
-                    switch (range.group(2)) {
-                        case "m" -> Duration.ofMinutes(count);
-                        case "h" -> Duration.ofHours(count);
-                        default -> Duration.ofDays(count);
-                    };
+            Duration duration = switch (range.group(2)) {
+                case "m" -> Duration.ofMinutes(count);
+                case "h" -> Duration.ofHours(count);
+                default -> Duration.ofDays(count);
+            };
             if (!duration.isZero() && duration.compareTo(MAX_RANGE) <= 0) {
                 return duration;
             }

@@ -254,8 +254,9 @@ public final class BackupEndpoints implements EndpointGroup {
         requestedRange.ifPresent(part ->
                 headers.put("Content-Range", "bytes " + part.from() + "-" + (part.to() - 1) + "/" + backup.bytes()));
         return new Response.Streamed(
-                PeerBackupHandlers.FILE_MEDIA_TYPE, headers, out -> stored.open(range.from(), range.to(), offset -> {})
-                        .transferTo(out));
+                PeerBackupHandlers.FILE_MEDIA_TYPE,
+                headers,
+                out -> stored.open(range.from(), range.to(), offset -> {}).transferTo(out));
     }
 
     private Response verify(Request request) {

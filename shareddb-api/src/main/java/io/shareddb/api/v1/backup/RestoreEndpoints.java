@@ -96,8 +96,9 @@ public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operati
                 operations.start(withoutIdempotencyKey, "preview", "Preview " + point.label(), null, progress -> {
                     try {
                         Restores.PreviewResponse preview = feature.jobs()
-                                .run(Optional.of(progress), job -> feature.restores()
-                                        .preview(point, selection, job));
+                                .run(
+                                        Optional.of(progress),
+                                        job -> feature.restores().preview(point, selection, job));
                         response.complete(Response.json(preview));
                         return preview.withoutExamples();
                     } catch (RuntimeException | InterruptedException e) {

@@ -97,13 +97,12 @@ public final class MonitoringEndpoints implements EndpointGroup {
     private static long parseRangeSeconds(String range) {
         Matcher matcher = RANGE.matcher(range);
         if (matcher.matches()) {
-            long unitSeconds =
-                    switch (matcher.group(2)) {
-                        case "s" -> 1;
-                        case "m" -> 60;
-                        case "h" -> 3600;
-                        default -> DAY_SECONDS;
-                    };
+            long unitSeconds = switch (matcher.group(2)) {
+                case "s" -> 1;
+                case "m" -> 60;
+                case "h" -> 3600;
+                default -> DAY_SECONDS;
+            };
             return Math.min(Long.parseLong(matcher.group(1)) * unitSeconds, DAY_SECONDS);
         }
         throw new ProblemException(

@@ -82,10 +82,11 @@ public final class OperationEndpoints implements EndpointGroup {
      * @throws ProblemException if the key was used for a different request
      */
     public Optional<Response> findRetried(Request request, String kind, @Nullable String node) {
-        Optional<Operation> existing = request.idempotencyKey().flatMap(key -> monitor.operations().stream()
-                .filter(operation -> key.equals(operation.key())
-                        && operation.by().equals(request.caller().name()))
-                .findFirst());
+        Optional<Operation> existing = request.idempotencyKey()
+                .flatMap(key -> monitor.operations().stream()
+                        .filter(operation -> key.equals(operation.key())
+                                && operation.by().equals(request.caller().name()))
+                        .findFirst());
         if (existing.isPresent()
                 && !(existing.get().kind().equals(kind)
                         && Objects.equals(existing.get().node(), node)

@@ -332,9 +332,11 @@ public final class HistoryEndpoints implements EndpointGroup {
      */
     private Period period(Request request) {
         Instant to = request.query("to").map(HistoryEndpoints::parseTime).orElseGet(clock::instant);
-        Instant from = request.query("from").map(HistoryEndpoints::parseTime).orElseGet(() -> request.query("range")
-                .map(text -> to.minus(parseRange(text)))
-                .orElse(Instant.EPOCH));
+        Instant from = request.query("from")
+                .map(HistoryEndpoints::parseTime)
+                .orElseGet(() -> request.query("range")
+                        .map(text -> to.minus(parseRange(text)))
+                        .orElse(Instant.EPOCH));
         if (!from.isBefore(to)) {
             throw new ProblemException(Problem.badRequest("from: " + from + " (expected: before " + to + ")"));
         }

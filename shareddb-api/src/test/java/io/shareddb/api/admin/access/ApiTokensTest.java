@@ -57,9 +57,10 @@ class ApiTokensTest {
 
     @Test
     void revocationOfAnUnknownIdIsNotReportedAsASuccess() {
-        assertThatThrownBy(() -> node.revoke("shop")).isInstanceOfSatisfying(ProblemException.class, e -> assertThat(
-                        e.problem().status())
-                .isEqualTo(404));
+        assertThatThrownBy(() -> node.revoke("shop"))
+                .isInstanceOfSatisfying(
+                        ProblemException.class,
+                        e -> assertThat(e.problem().status()).isEqualTo(404));
         assertThat(isAccepted()).isTrue();
     }
 }

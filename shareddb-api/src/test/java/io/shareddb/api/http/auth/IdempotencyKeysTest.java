@@ -108,9 +108,10 @@ class IdempotencyKeysTest {
     }
 
     private void assertOutcomeUnknown() {
-        assertThatThrownBy(this::retry).isInstanceOfSatisfying(ProblemException.class, e -> assertThat(
-                        e.problem().code())
-                .isEqualTo("outcome-unknown"));
+        assertThatThrownBy(this::retry)
+                .isInstanceOfSatisfying(
+                        ProblemException.class,
+                        e -> assertThat(e.problem().code()).isEqualTo("outcome-unknown"));
     }
 
     private static void assertStatus(Response response, int status) {

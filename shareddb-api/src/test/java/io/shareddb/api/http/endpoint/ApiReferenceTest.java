@@ -62,9 +62,10 @@ class ApiReferenceTest {
     @Test
     void pageMatchesTheOpenApiFiles() throws IOException {
         for (String document : documents()) {
-            read(document).path("components").forEachEntry((kind, named) -> components
-                    .withObjectProperty(kind)
-                    .setAll((ObjectNode) named));
+            read(document)
+                    .path("components")
+                    .forEachEntry(
+                            (kind, named) -> components.withObjectProperty(kind).setAll((ObjectNode) named));
         }
         String page = renderPage();
         if (Boolean.getBoolean("shareddb.docs.write")) {
@@ -150,8 +151,9 @@ class ApiReferenceTest {
                 .forEachEntry((name, field) -> rows.add(row(
                         name,
                         "body",
-                        body.path("required").valueStream().anyMatch(required -> required.asText()
-                                .equals(name)),
+                        body.path("required")
+                                .valueStream()
+                                .anyMatch(required -> required.asText().equals(name)),
                         resolve(field),
                         resolve(field).path("description").asText())));
         if (body.path("additionalProperties").isObject()) {

@@ -145,8 +145,9 @@ public final class SuccessorSelector {
     }
 
     private static Optional<EngineVersion> version(@Nullable NodeStatus status) {
-        return Optional.ofNullable(status).map(NodeStatus::engine).map(engine -> engine.kind()
-                .version());
+        return Optional.ofNullable(status)
+                .map(NodeStatus::engine)
+                .map(engine -> engine.kind().version());
     }
 
     /**

@@ -129,28 +129,27 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
 
         void addColumn(int type, ByteBuf meta) {
             int realType = type;
-            int value =
-                    switch (type) {
-                        case ColumnType.FLOAT,
-                                ColumnType.DOUBLE,
-                                ColumnType.BLOB,
-                                ColumnType.GEOMETRY,
-                                ColumnType.JSON,
-                                ColumnType.VECTOR,
-                                RowColumn.TIMESTAMP2,
-                                RowColumn.DATETIME2,
-                                RowColumn.TIME2,
-                                RowColumn.BLOB_COMPRESSED -> Fields.readInt1(meta);
-                        case ColumnType.VARCHAR,
-                                ColumnType.BIT,
-                                ColumnType.NEWDECIMAL,
-                                ColumnType.STRING,
-                                ColumnType.ENUM,
-                                ColumnType.SET,
-                                ColumnType.VAR_STRING,
-                                RowColumn.VARCHAR_COMPRESSED -> Fields.readInt2(meta);
-                        default -> 0;
-                    };
+            int value = switch (type) {
+                case ColumnType.FLOAT,
+                        ColumnType.DOUBLE,
+                        ColumnType.BLOB,
+                        ColumnType.GEOMETRY,
+                        ColumnType.JSON,
+                        ColumnType.VECTOR,
+                        RowColumn.TIMESTAMP2,
+                        RowColumn.DATETIME2,
+                        RowColumn.TIME2,
+                        RowColumn.BLOB_COMPRESSED -> Fields.readInt1(meta);
+                case ColumnType.VARCHAR,
+                        ColumnType.BIT,
+                        ColumnType.NEWDECIMAL,
+                        ColumnType.STRING,
+                        ColumnType.ENUM,
+                        ColumnType.SET,
+                        ColumnType.VAR_STRING,
+                        RowColumn.VARCHAR_COMPRESSED -> Fields.readInt2(meta);
+                default -> 0;
+            };
             boolean temporal = type == RowColumn.TIMESTAMP2 || type == RowColumn.DATETIME2 || type == RowColumn.TIME2;
             if (temporal && value > 6) {
                 throw new MalformedPacketException("fraction of a second with " + value + " digits (expected: 0 to 6)");

@@ -87,13 +87,12 @@ public final class ContentCorpus {
                     "procs_priv",
                     "proxies_priv",
                     "roles_mapping")) {
-                String timestampColumn =
-                        switch (table) {
-                            case "tables_priv", "procs_priv" -> "timestamp";
-                            case "columns_priv" -> "timestamp";
-                            case "proxies_priv" -> "timestamp";
-                            default -> "";
-                        };
+                String timestampColumn = switch (table) {
+                    case "tables_priv", "procs_priv" -> "timestamp";
+                    case "columns_priv" -> "timestamp";
+                    case "proxies_priv" -> "timestamp";
+                    default -> "";
+                };
                 List<String> columns = new ArrayList<>();
                 query(
                                 connection,

@@ -61,13 +61,12 @@ final class MemberChanges {
         }
         Set<RaftEndpoint> all = new LinkedHashSet<>(state.members());
         Set<RaftEndpoint> voters = new LinkedHashSet<>(state.votingMembers());
-        boolean valid =
-                switch (change.kind()) {
-                    case ADD -> all.add(endpoint);
-                    case PROMOTE -> all.contains(endpoint) && voters.add(endpoint);
-                    case DEMOTE -> !endpoint.equals(node.getLocalEndpoint()) && voters.remove(endpoint);
-                    case REMOVE -> !endpoint.equals(node.getLocalEndpoint()) && all.remove(endpoint);
-                };
+        boolean valid = switch (change.kind()) {
+            case ADD -> all.add(endpoint);
+            case PROMOTE -> all.contains(endpoint) && voters.add(endpoint);
+            case DEMOTE -> !endpoint.equals(node.getLocalEndpoint()) && voters.remove(endpoint);
+            case REMOVE -> !endpoint.equals(node.getLocalEndpoint()) && all.remove(endpoint);
+        };
         if (!valid) {
             future.completeExceptionally(new IllegalArgumentException("cannot " + change.kind() + " " + change.node()
                     + ": members are " + before.all() + ", voters " + before.voters() + ", the leader "

@@ -323,8 +323,11 @@ public final class RaftReplicatedLog implements ReplicatedLog {
 
     @Override
     public LogCursor read(long fromIndex) {
-        return new SegmentCursor(requireSegments(), publishedState, fromIndex, damage -> requireCore()
-                .onDamaged(damage));
+        return new SegmentCursor(
+                requireSegments(),
+                publishedState,
+                fromIndex,
+                damage -> requireCore().onDamaged(damage));
     }
 
     @Override

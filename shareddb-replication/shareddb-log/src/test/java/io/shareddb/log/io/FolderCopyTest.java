@@ -44,9 +44,11 @@ class FolderCopyTest {
         Files.writeString(Files.createDirectory(source.resolve("shop")).resolve("table"), "rows");
 
         FolderCopy.copyFiles(
-                source, target, List.of(Path.of("listed")), (file, offset, chunk) -> true, (bytes, total) -> assertThat(
-                                total)
-                        .isEqualTo(4));
+                source,
+                target,
+                List.of(Path.of("listed")),
+                (file, offset, chunk) -> true,
+                (bytes, total) -> assertThat(total).isEqualTo(4));
 
         assertThat(target.resolve("listed")).hasContent("four");
         assertThat(target.resolve("shop")).doesNotExist();

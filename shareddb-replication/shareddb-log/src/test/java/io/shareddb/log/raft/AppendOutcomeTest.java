@@ -114,8 +114,9 @@ class AppendOutcomeTest {
     private void assertFails(CompletableFuture<?> future, Reason reason) {
         node.advance(0);
         assertThat(future).isDone();
-        assertThatThrownBy(future::join).cause().isInstanceOfSatisfying(AppendException.class, e -> assertThat(
-                        e.reason())
-                .isEqualTo(reason));
+        assertThatThrownBy(future::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        AppendException.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
 }

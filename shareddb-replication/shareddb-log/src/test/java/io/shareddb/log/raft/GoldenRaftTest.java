@@ -163,10 +163,13 @@ class GoldenRaftTest {
 
     @Test
     void messagesAreRead() {
-        plainMessages().forEach((label, message) -> assertThat(read(label))
-                .isInstanceOfSatisfying(
-                        InboundMessage.Plain.class,
-                        plain -> assertThat(encode(plain.message())).as(label).isEqualTo(encode(message))));
+        plainMessages()
+                .forEach((label, message) -> assertThat(read(label))
+                        .isInstanceOfSatisfying(
+                                InboundMessage.Plain.class,
+                                plain -> assertThat(encode(plain.message()))
+                                        .as(label)
+                                        .isEqualTo(encode(message))));
         assertThat(read("mismatch")).isInstanceOfSatisfying(InboundMessage.Mismatch.class, mismatch -> {
             assertThat(mismatch.message().getExpectedNextIndex()).isEqualTo(8);
             assertThat(mismatch.lastIndex()).isEqualTo(9);

@@ -77,8 +77,9 @@ class MessageCodecTest {
                                 + "0000000000000005" // query sequence number
                                 + "0000000000000004"); // flow control sequence number
         assertThat(((InboundMessage.Plain) codec.read(SENDER, frame)).message())
-                .isInstanceOfSatisfying(AppendEntriesSuccessResponse.class, read -> assertThat(read.getLastLogIndex())
-                        .isEqualTo(9));
+                .isInstanceOfSatisfying(
+                        AppendEntriesSuccessResponse.class,
+                        read -> assertThat(read.getLastLogIndex()).isEqualTo(9));
     }
 
     @Test

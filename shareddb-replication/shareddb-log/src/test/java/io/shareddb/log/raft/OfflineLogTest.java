@@ -87,8 +87,10 @@ class OfflineLogTest {
             initialVoters = cluster.nodes().stream().map(TcpCluster.Node::id).toList();
             NodeId behind = cluster.followers().get(0).id();
             append(leader, "one");
-            TcpCluster.await("all nodes commit the entry", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.log().state().commitIndex() >= 2));
+            TcpCluster.await(
+                    "all nodes commit the entry",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> node.log().state().commitIndex() >= 2));
             cluster.stop(behind);
             append(leader, "two");
             survivors = List.of(leader.id(), behind);

@@ -77,8 +77,9 @@ class RaftReplicatedLogStopTest {
 
     private static void assertClosed(CompletableFuture<?> future) {
         assertThat(future).isDone();
-        assertThatThrownBy(future::join).cause().isInstanceOfSatisfying(AppendException.class, e -> assertThat(
-                        e.reason())
-                .isEqualTo(AppendException.Reason.CLOSED));
+        assertThatThrownBy(future::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        AppendException.class, e -> assertThat(e.reason()).isEqualTo(AppendException.Reason.CLOSED));
     }
 }

@@ -207,11 +207,13 @@ final class ScriptedNode {
 
     void acknowledge(NodeId follower, AppendEntriesRequest request) {
         long lastIndex = request.getPreviousLogIndex() + request.getLogEntries().size();
-        receive(follower, frame -> frame.writeByte(2)
-                .writeInt(request.getTerm())
-                .writeLong(lastIndex)
-                .writeLong(request.getQuerySequenceNumber())
-                .writeLong(request.getFlowControlSequenceNumber()));
+        receive(
+                follower,
+                frame -> frame.writeByte(2)
+                        .writeInt(request.getTerm())
+                        .writeLong(lastIndex)
+                        .writeLong(request.getQuerySequenceNumber())
+                        .writeLong(request.getFlowControlSequenceNumber()));
     }
 
     /** Lets {@code follower} reject {@code request} because its log ends at {@code lastIndex}. */
@@ -230,11 +232,13 @@ final class ScriptedNode {
      * is alive; only a leadership transfer sends a non-sticky one.
      */
     void receiveVoteRequest(NodeId candidate, int term, boolean sticky) {
-        receive(candidate, frame -> frame.writeByte(4)
-                .writeInt(term)
-                .writeInt(0)
-                .writeLong(0)
-                .writeBoolean(sticky));
+        receive(
+                candidate,
+                frame -> frame.writeByte(4)
+                        .writeInt(term)
+                        .writeInt(0)
+                        .writeLong(0)
+                        .writeBoolean(sticky));
     }
 
     void receiveRejection(NodeId voter, int term) {
@@ -266,10 +270,12 @@ final class ScriptedNode {
     }
 
     void receiveBehind(NodeId leader, int term, long committedIndex) {
-        receive(leader, frame -> frame.writeByte(9)
-                .writeInt(term)
-                .writeLong(committedIndex)
-                .writeLong(0));
+        receive(
+                leader,
+                frame -> frame.writeByte(9)
+                        .writeInt(term)
+                        .writeLong(committedIndex)
+                        .writeLong(0));
     }
 
     void respondToFetch(NodeId source, InboundMessage.FetchRequest fetch, List<RaftEntry> entries) {

@@ -172,8 +172,9 @@ class TcpClusterTest {
                         "old segments are deleted", () -> node.log().state().firstIndex() > 20);
             }
             TcpCluster.Node late = cluster.start(follower);
-            TcpCluster.await("the log requests a reseed", () -> late.listener().events().stream()
-                    .anyMatch(event -> event.startsWith("reseed ")));
+            TcpCluster.await(
+                    "the log requests a reseed",
+                    () -> late.listener().events().stream().anyMatch(event -> event.startsWith("reseed ")));
         }
     }
 
@@ -196,8 +197,9 @@ class TcpClusterTest {
                         .join())
                 .isInstanceOf(CompletionException.class)
                 .cause()
-                .isInstanceOfSatisfying(AppendException.class, e -> assertThat(e.reason())
-                        .isEqualTo(AppendException.Reason.NOT_LEADER));
+                .isInstanceOfSatisfying(
+                        AppendException.class,
+                        e -> assertThat(e.reason()).isEqualTo(AppendException.Reason.NOT_LEADER));
     }
 
     @Test
@@ -248,8 +250,9 @@ class TcpClusterTest {
                     leader.log().append(term, bytes("lost")).toCompletableFuture();
             assertThatThrownBy(() -> lost.get(10, TimeUnit.SECONDS))
                     .cause()
-                    .isInstanceOfSatisfying(AppendException.class, e -> assertThat(e.reason())
-                            .isEqualTo(AppendException.Reason.UNKNOWN));
+                    .isInstanceOfSatisfying(
+                            AppendException.class,
+                            e -> assertThat(e.reason()).isEqualTo(AppendException.Reason.UNKNOWN));
 
             TcpCluster.await("the leader steps down", () -> leader.listener().leadingTerm() == 0);
         }
@@ -269,8 +272,9 @@ class TcpClusterTest {
             awaitEntries(cluster, List.of("one"));
             cluster.nodes().forEach(node -> node.disk().stallOnce(Duration.ofSeconds(5)));
             append(leader, "two");
-            TcpCluster.await("all disks have stalled", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.disk().hasStalled()));
+            TcpCluster.await(
+                    "all disks have stalled",
+                    () -> cluster.nodes().stream().allMatch(node -> node.disk().hasStalled()));
             awaitEntries(cluster, List.of("one", "two"));
             append(leader, "three");
             assertThat(leader.listener().leadingTerm()).isEqualTo(term);

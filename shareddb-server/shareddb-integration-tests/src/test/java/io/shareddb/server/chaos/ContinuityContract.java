@@ -231,8 +231,10 @@ abstract class ContinuityContract {
         machines.network().cut(leader.index(), entry.index());
         machines.network().cut(third.index(), entry.index());
         gate.close();
-        Poll.until("a quorum has the commit", TIMEOUT, () -> !stored(third, "name FROM entries")
-                .isEmpty());
+        Poll.until(
+                "a quorum has the commit",
+                TIMEOUT,
+                () -> !stored(third, "name FROM entries").isEmpty());
         machines.network().reset(leader.index(), entry.index());
         for (TestNode next : List.of(third, leader)) {
             Poll.until(next + " leads", TIMEOUT, () -> {
@@ -372,9 +374,10 @@ abstract class ContinuityContract {
     }
 
     void awaitEvent(String text) {
-        Poll.until("an event says: " + text, TIMEOUT, () -> entry.send("GET", "/v1/events", "")
-                .body()
-                .contains(text));
+        Poll.until(
+                "an event says: " + text,
+                TIMEOUT,
+                () -> entry.send("GET", "/v1/events", "").body().contains(text));
     }
 
     static List<String> stored(TestNode node, String query) throws SQLException {
@@ -394,9 +397,10 @@ abstract class ContinuityContract {
     }
 
     static void assertRolledBack(Future<?> commit) {
-        assertThatThrownBy(() -> await(commit)).cause().isInstanceOfSatisfying(SQLException.class, e -> assertThat(
-                        e.getSQLState())
-                .as("%s", e)
-                .isEqualTo("40001"));
+        assertThatThrownBy(() -> await(commit))
+                .cause()
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        e -> assertThat(e.getSQLState()).as("%s", e).isEqualTo("40001"));
     }
 }

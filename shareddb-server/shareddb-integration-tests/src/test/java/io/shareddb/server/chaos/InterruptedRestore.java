@@ -71,8 +71,10 @@ record InterruptedRestore(
     }
 
     void assertAtomic() {
-        String reportedState = Poll.value(() -> "the restore finishes", TIMEOUT, () -> Optional.of(state())
-                .filter(state -> !state.equals("running")));
+        String reportedState = Poll.value(
+                () -> "the restore finishes",
+                TIMEOUT,
+                () -> Optional.of(state()).filter(state -> !state.equals("running")));
         List<String> found = Poll.value(() -> "clients write again", TIMEOUT, () -> {
             try (Connection connection = cluster.node(
                                     cluster.findLeader().orElseThrow().index())

@@ -164,9 +164,13 @@ public final class Machines implements AutoCloseable {
         if (operation.path("state").asText().equals("running")) {
             String progress = "/v1/operations/" + operation.path("id").asText();
             try {
-                operation = Poll.value(() -> path + " ends", TIMEOUT, () -> Optional.of(
-                                JSON.readTree(node.send("GET", progress, "").body()))
-                        .filter(current -> !current.path("state").asText().equals("running")));
+                operation = Poll.value(
+                        () -> path + " ends",
+                        TIMEOUT,
+                        () -> Optional.of(JSON.readTree(
+                                        node.send("GET", progress, "").body()))
+                                .filter(current ->
+                                        !current.path("state").asText().equals("running")));
             } catch (AssertionError e) {
                 throw new IOException(e.getMessage(), e);
             }

@@ -70,8 +70,12 @@ final class MongoRound implements Round {
                 }
             });
         }
-        clients.start("watch", streams.size(), pause, (client, node, visit) -> streams.get(client)
-                .follow(driver(client, node).getDatabase(database), node, visit));
+        clients.start(
+                "watch",
+                streams.size(),
+                pause,
+                (client, node, visit) ->
+                        streams.get(client).follow(driver(client, node).getDatabase(database), node, visit));
     }
 
     /** Aborts the transactions of clients that lost their node. Their locks would block {@code dbHash} for a minute. */

@@ -277,9 +277,11 @@ class RegionIT {
         private void write(TestNode node, AtomicBoolean running) throws SQLException {
             if (family.equals("mongodb")) {
                 try (MongoClient client = Mongo.connect(node, "&serverSelectionTimeoutMS=2000")) {
-                    repeat(running, id -> client.getDatabase("drill")
-                            .getCollection("notes")
-                            .insertOne(new Document("_id", id)));
+                    repeat(
+                            running,
+                            id -> client.getDatabase("drill")
+                                    .getCollection("notes")
+                                    .insertOne(new Document("_id", id)));
                 }
             } else {
                 try (Connection connection = node.connect("drill");
@@ -302,36 +304,35 @@ class RegionIT {
         private NavigableSet<Integer> dump() throws Exception {
             TestNode node = cluster.leader();
             Path file = directory.resolve("dump");
-            List<String> command =
-                    switch (family) {
-                        case "mongodb" ->
-                            List.of(
-                                    "mongodump",
-                                    "--uri",
-                                    node.connectionString(),
-                                    "--authenticationDatabase=admin",
-                                    "--db=drill",
-                                    "--archive=" + file);
-                        case "postgresql" ->
-                            List.of(
-                                    PostgresPrograms.find(PostgresPrograms.EMBEDDED, "pg_dump")
-                                            .toString(),
-                                    "--file=" + file,
-                                    "postgresql://" + cluster.user() + ":" + cluster.password() + "@" + node.host()
-                                            + ":" + node.clientPort() + "/drill");
-                        default ->
-                            List.of(
-                                    "mariadb-dump",
-                                    "--no-defaults",
-                                    "--skip-ssl",
-                                    "--single-transaction",
-                                    "--host=" + node.host(),
-                                    "--port=" + node.clientPort(),
-                                    "--user=" + cluster.user(),
-                                    "--password=" + cluster.password(),
-                                    "--result-file=" + file,
-                                    "drill");
-                    };
+            List<String> command = switch (family) {
+                case "mongodb" ->
+                    List.of(
+                            "mongodump",
+                            "--uri",
+                            node.connectionString(),
+                            "--authenticationDatabase=admin",
+                            "--db=drill",
+                            "--archive=" + file);
+                case "postgresql" ->
+                    List.of(
+                            PostgresPrograms.find(PostgresPrograms.EMBEDDED, "pg_dump")
+                                    .toString(),
+                            "--file=" + file,
+                            "postgresql://" + cluster.user() + ":" + cluster.password() + "@" + node.host() + ":"
+                                    + node.clientPort() + "/drill");
+                default ->
+                    List.of(
+                            "mariadb-dump",
+                            "--no-defaults",
+                            "--skip-ssl",
+                            "--single-transaction",
+                            "--host=" + node.host(),
+                            "--port=" + node.clientPort(),
+                            "--user=" + cluster.user(),
+                            "--password=" + cluster.password(),
+                            "--result-file=" + file,
+                            "drill");
+            };
             Programs.Result result = Programs.execute(directory, "", command);
             assertThat(result.exitCode()).as(result.output()).isZero();
             return Pattern.compile("row-(\\d+)")

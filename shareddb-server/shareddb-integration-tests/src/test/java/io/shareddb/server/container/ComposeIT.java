@@ -145,9 +145,10 @@ class ComposeIT {
 
     private void awaitRows(Orders orders, String password, Set<String> acknowledged) {
         for (int node : NODES) {
-            Poll.until("node" + node + " has all acknowledged rows", Host.TIMEOUT, () -> new HashSet<>(
-                            orders.ids(clientPort(node), password))
-                    .containsAll(acknowledged));
+            Poll.until(
+                    "node" + node + " has all acknowledged rows",
+                    Host.TIMEOUT,
+                    () -> new HashSet<>(orders.ids(clientPort(node), password)).containsAll(acknowledged));
         }
     }
 

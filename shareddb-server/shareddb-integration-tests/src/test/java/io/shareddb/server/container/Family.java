@@ -51,7 +51,9 @@ enum Family {
 
     /** Waits until {@code sql} returns the single value {@code expected}. */
     void awaitValue(int port, String password, String sql, String expected) {
-        Poll.until(sql + " returns " + expected + " on port " + port, Host.TIMEOUT, () -> execute(port, password, sql)
-                .equals(List.of(expected)));
+        Poll.until(
+                sql + " returns " + expected + " on port " + port,
+                Host.TIMEOUT,
+                () -> execute(port, password, sql).equals(List.of(expected)));
     }
 }

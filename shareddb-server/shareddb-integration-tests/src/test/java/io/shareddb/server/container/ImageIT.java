@@ -85,9 +85,10 @@ class ImageIT {
         Shell.ROOT.run(documentedCommand("docker run -p 3307:3307 -e DB_INIT_PASS=yourpassword shareddb")
                 .replace("docker run", "docker run -d --name " + name));
 
-        Poll.until("the log says that the node is ready", Host.TIMEOUT, () -> Shell.ROOT
-                .run("docker logs " + name)
-                .contains("is ready. Connect with: mysql -h"));
+        Poll.until(
+                "the log says that the node is ready",
+                Host.TIMEOUT,
+                () -> Shell.ROOT.run("docker logs " + name).contains("is ready. Connect with: mysql -h"));
         MYSQL.execute(clientPort, PASSWORD, "CREATE DATABASE shop");
         assertThatThrownBy(() -> MYSQL.execute(clientPort, "wrong", "SELECT 1"))
                 .isInstanceOfSatisfying(
@@ -272,8 +273,10 @@ class ImageIT {
     }
 
     private void awaitHealthy(String container) {
-        Poll.until(container + " is healthy", Host.TIMEOUT, () -> "healthy"
-                .equals(state(container).getHealth().getStatus()));
+        Poll.until(
+                container + " is healthy",
+                Host.TIMEOUT,
+                () -> "healthy".equals(state(container).getHealth().getStatus()));
     }
 
     private ContainerState state(String container) {

@@ -184,9 +184,11 @@ class ResourceLimitsIT {
     }
 
     private void awaitHealthy(int node) {
-        Poll.until("node" + node + " is healthy", Host.TIMEOUT, () -> shell.run(
-                        "docker inspect -f {{.State.Health.Status}} $NODE-" + node)
-                .equals("healthy"));
+        Poll.until(
+                "node" + node + " is healthy",
+                Host.TIMEOUT,
+                () -> shell.run("docker inspect -f {{.State.Health.Status}} $NODE-" + node)
+                        .equals("healthy"));
     }
 
     private String cli(String command) throws Exception {

@@ -103,10 +103,12 @@ final class ClusterRoutes implements AutoCloseable {
         Map<String, String> expected = database.read();
         String request = "{'to':'" + node.name() + "'}";
         BackupClient client = client();
-        Poll.until("a switchover to " + node + " is allowed", TIMEOUT, () -> client.preview(
-                        "/v1/cluster/switchover", request)
-                .path("allowed")
-                .asBoolean());
+        Poll.until(
+                "a switchover to " + node + " is allowed",
+                TIMEOUT,
+                () -> client.preview("/v1/cluster/switchover", request)
+                        .path("allowed")
+                        .asBoolean());
         client.run("/v1/cluster/switchover", request);
         Poll.until(node + " is the leader", TIMEOUT, node::isLeader);
         cell.compare(expected, database);
@@ -225,12 +227,13 @@ final class ClusterRoutes implements AutoCloseable {
             cluster.awaitApplied();
             JsonNode operation = client.awaitCompletion(client.api().send("POST", path, request));
             attempts.add(operation);
-            return refusalOf(operation).or(() -> operation
-                    .at("/result/source/differences")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .filter(cell::needsRemedy)
-                    .reduce(String::concat));
+            return refusalOf(operation)
+                    .or(() -> operation
+                            .at("/result/source/differences")
+                            .valueStream()
+                            .map(JsonNode::asText)
+                            .filter(cell::needsRemedy)
+                            .reduce(String::concat));
         });
         return attempts.get(attempts.size() - 1).path("result");
     }

@@ -31,8 +31,9 @@ abstract class CopyMatrix {
 
     /** Returns the routes that match the regular expression in the property {@code shareddb.routes}. */
     Stream<Route> selectedRoutes() {
-        return family.routes().stream().sorted().filter(route -> route.name()
-                .matches(System.getProperty("shareddb.routes", ".*")));
+        return family.routes().stream()
+                .sorted()
+                .filter(route -> route.name().matches(System.getProperty("shareddb.routes", ".*")));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)

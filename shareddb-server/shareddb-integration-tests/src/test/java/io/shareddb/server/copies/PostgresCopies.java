@@ -113,8 +113,11 @@ final class PostgresCopies implements CopyFamily {
         }
         int port = FreePorts.allocate(1);
         try (PlainServer plain = new PlainServer(
-                        PostgresPrograms.OLDEST, directory, "127.0.0.1", port, settings -> settings.with(
-                                        "wal_level", "logical")
+                        PostgresPrograms.OLDEST,
+                        directory,
+                        "127.0.0.1",
+                        port,
+                        settings -> settings.with("wal_level", "logical")
                                 .with("timezone", "Europe/Berlin")
                                 .with("wal_writer_delay", "10ms"));
                 TestCluster cluster = cluster().nodes(1).start()) {
@@ -200,9 +203,10 @@ final class PostgresCopies implements CopyFamily {
             cluster.leader().execute("GRANT app TO postgres");
             database.execute("CREATE EXTENSION pg_stat_statements"); // Conda-forge's build demands a superuser.
             cell.begin(database);
-            cell.overcome(database, () -> Optional.of(
-                            PostgresGuides.upgradeStep("pg_prepared_xacts", cluster.leader(), directory))
-                    .filter(output -> !output.isEmpty()));
+            cell.overcome(
+                    database,
+                    () -> Optional.of(PostgresGuides.upgradeStep("pg_prepared_xacts", cluster.leader(), directory))
+                            .filter(output -> !output.isEmpty()));
             Map<String, String> expected = database.read();
             expected.keySet().removeIf(key -> key.contains(": extension ")); // pg_upgrade discards their owners.
             PostgresGuides.upgrade(cluster, directory);

@@ -90,8 +90,10 @@ class PostgresOptionsIT extends OptionsLifeCycle {
                 Statement statement = connection.createStatement()) {
             assertThat(column(statement, "SHOW max_worker_processes")).containsExactly("8");
             if (node.isLeader()) {
-                Poll.until("pg_cron runs", BackupClient.TIMEOUT, () -> !column(statement, SCHEDULERS)
-                        .isEmpty());
+                Poll.until(
+                        "pg_cron runs",
+                        BackupClient.TIMEOUT,
+                        () -> !column(statement, SCHEDULERS).isEmpty());
             }
         }
     }

@@ -216,11 +216,13 @@ class ActivityIT {
         Processes.suspend(pid);
         try {
             for (String path : new String[] {"/v1/sessions", "/v1/statements", "/v1/statements/slow"}) {
-                Poll.until(path + " lacks only the suspended node", Duration.ofSeconds(30), () -> get(
-                                cluster.leader().index(), path)
-                        .path("missing")
-                        .toString()
-                        .equals("[\"" + follower.name() + "\"]"));
+                Poll.until(
+                        path + " lacks only the suspended node",
+                        Duration.ofSeconds(30),
+                        () -> get(cluster.leader().index(), path)
+                                .path("missing")
+                                .toString()
+                                .equals("[\"" + follower.name() + "\"]"));
             }
         } finally {
             Processes.resume(pid);

@@ -111,8 +111,10 @@ class AdoptionIT {
             payments.awaitAcknowledged(50);
             payments.stop();
             for (TestNode node : cluster.nodes()) {
-                Poll.until(() -> "no payment is missing in " + node.status(), TIMEOUT, () -> payments.missingRows(node)
-                        .isEmpty());
+                Poll.until(
+                        () -> "no payment is missing in " + node.status(),
+                        TIMEOUT,
+                        () -> payments.missingRows(node).isEmpty());
             }
             assertThat(payments.proxiedWrites()).isPositive();
         }
@@ -164,8 +166,10 @@ class AdoptionIT {
         second.assignTo(cluster.node(1));
         cluster.startNodes();
         for (TestNode node : cluster.nodes()) {
-            Poll.until(() -> "refused: " + node.status(), TIMEOUT, () -> node.reason()
-                    .contains("The engines differ"));
+            Poll.until(
+                    () -> "refused: " + node.status(),
+                    TIMEOUT,
+                    () -> node.reason().contains("The engines differ"));
             assertThat(node.reason())
                     .startsWith("2 engines hold data: ")
                     .contains("database office is on node2 only", "table rental.payment is on node1 only")

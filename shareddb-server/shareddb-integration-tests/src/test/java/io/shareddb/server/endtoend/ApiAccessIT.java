@@ -172,10 +172,12 @@ class ApiAccessIT {
                 sendForJson(leader, "POST", "/v1/tokens", "{\"name\":\"shop\",\"scope\":\"secrets\",\"days\":1}", ROOT);
         String bearer = "Bearer " + token.path("token").asText();
         for (TestNode node : cluster.nodes()) {
-            Poll.until("node " + node.index() + " accepts the token", Duration.ofSeconds(10), () -> send(
-                            node.index(), "GET", "/v1/secrets/KEY", "", bearer)
-                    .body()
-                    .contains(SECRET_VALUE));
+            Poll.until(
+                    "node " + node.index() + " accepts the token",
+                    Duration.ofSeconds(10),
+                    () -> send(node.index(), "GET", "/v1/secrets/KEY", "", bearer)
+                            .body()
+                            .contains(SECRET_VALUE));
             assertThat(send(node.index(), "GET", "/v1/cluster", "", bearer).statusCode())
                     .isEqualTo(403);
             assertThat(Files.readString(Layout.of(node).operatorLog()))
@@ -242,9 +244,12 @@ class ApiAccessIT {
     }
 
     private static String awaitAuditEntry(String entry) {
-        return Poll.value(() -> "the audit log has " + entry, TIMEOUT, () -> Optional.of(
-                        send(leader, "GET", "/v1/audit/export", "", ROOT).body())
-                .filter(log -> log.contains(entry)));
+        return Poll.value(
+                () -> "the audit log has " + entry,
+                TIMEOUT,
+                () -> Optional.of(send(leader, "GET", "/v1/audit/export", "", ROOT)
+                                .body())
+                        .filter(log -> log.contains(entry)));
     }
 
     private static String countRows(String table) throws Exception {

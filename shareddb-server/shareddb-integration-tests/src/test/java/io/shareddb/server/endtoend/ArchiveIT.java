@@ -57,9 +57,10 @@ class ArchiveIT {
             node.execute("CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY)");
             seqs.add(insertAndArchive(node, 1));
             afterFirstRow = Instant.now();
-            Poll.until("the archive has passed that time", BackupClient.TIMEOUT, () -> Instant.parse(
-                            archive(node).path("to").asText())
-                    .isAfter(afterFirstRow));
+            Poll.until(
+                    "the archive has passed that time",
+                    BackupClient.TIMEOUT,
+                    () -> Instant.parse(archive(node).path("to").asText()).isAfter(afterFirstRow));
             seqs.add(insertAndArchive(node, 2));
 
             Path away = Files.move(target(), directory.resolve("away"));
@@ -116,10 +117,12 @@ class ArchiveIT {
             insertAndArchive(voter, 2);
             voter.kill();
             replica.start();
-            Poll.until("the archive prevents the promotion", BackupClient.TIMEOUT, () -> replica.send(
-                            "POST", "/v1/cluster/promotion?force=true", "")
-                    .body()
-                    .contains("has newer commits"));
+            Poll.until(
+                    "the archive prevents the promotion",
+                    BackupClient.TIMEOUT,
+                    () -> replica.send("POST", "/v1/cluster/promotion?force=true", "")
+                            .body()
+                            .contains("has newer commits"));
 
             Launcher.Outcome promotion = Launcher.run(replica, "cluster", "promote", "--yes", "--ignore-archive");
             assertThat(promotion.exitCode()).as(promotion.output()).isZero();
@@ -242,7 +245,9 @@ class ArchiveIT {
     private static JsonNode awaitArchived(TestNode node) {
         long seq = node.committedSeq();
         return Poll.value(
-                () -> "the target has transaction " + seq, BackupClient.TIMEOUT, () -> Optional.of(archive(node))
+                () -> "the target has transaction " + seq,
+                BackupClient.TIMEOUT,
+                () -> Optional.of(archive(node))
                         .filter(status -> status.path("toSeq").asLong(-1) >= seq
                                 && status.path("problem").asText().isEmpty()));
     }

@@ -44,9 +44,10 @@ public record BackupClient(ApiClient api) {
     public JsonNode awaitCompletion(ApiClient.Response started) {
         assertThat(started.json().has("operation")).as(started.text()).isTrue();
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
-        return Poll.value(() -> "the operation finishes: " + started.text(), TIMEOUT, () -> Optional.of(
-                        api.get(path).json())
-                .filter(operation -> operation.hasNonNull("endedAt")));
+        return Poll.value(
+                () -> "the operation finishes: " + started.text(),
+                TIMEOUT,
+                () -> Optional.of(api.get(path).json()).filter(operation -> operation.hasNonNull("endedAt")));
     }
 
     public JsonNode preview(String path, String body) throws Exception {

@@ -414,12 +414,15 @@ class BackupIT {
             assertThatThrownBy(() -> write.execute("INSERT INTO t VALUES (0, 1)"))
                     .hasMessageContaining("A restore is");
         }
-        Poll.until("the cluster's health reports the restore", BackupClient.TIMEOUT, () -> backups.api()
-                .get("/v1/cluster")
-                .json()
-                .at("/health/sentence")
-                .asText()
-                .contains("writes are refused during a restore"));
+        Poll.until(
+                "the cluster's health reports the restore",
+                BackupClient.TIMEOUT,
+                () -> backups.api()
+                        .get("/v1/cluster")
+                        .json()
+                        .at("/health/sentence")
+                        .asText()
+                        .contains("writes are refused during a restore"));
         Processes.kill(leader.operatorPid());
         cluster.awaitHealthy();
         connection.abort(Runnable::run);
@@ -459,8 +462,10 @@ class BackupIT {
         try (Connection direct = cluster.leader().connectEngine();
                 Statement query = direct.createStatement()) {
             String waiting = "SELECT id FROM information_schema.processlist WHERE info LIKE '" + prefix + "%'";
-            Poll.until("the restore waits", BackupClient.TIMEOUT, () -> !Engines.column(query, waiting)
-                    .isEmpty());
+            Poll.until(
+                    "the restore waits",
+                    BackupClient.TIMEOUT,
+                    () -> !Engines.column(query, waiting).isEmpty());
         }
     }
 

@@ -68,19 +68,23 @@ class BucketIT {
     private List<String> fillAndBackUp(S3Server server) throws Exception {
         try (TestCluster cluster = startCluster(server)) {
             BackupClient backups = new BackupClient(cluster.leader().adminPort());
-            Poll.until("the bucket answers", BackupClient.TIMEOUT, () -> backups.api()
-                    .get("/v1/backups")
-                    .json()
-                    .path("warnings")
-                    .isEmpty());
+            Poll.until(
+                    "the bucket answers",
+                    BackupClient.TIMEOUT,
+                    () -> backups.api()
+                            .get("/v1/backups")
+                            .json()
+                            .path("warnings")
+                            .isEmpty());
             String inTwelveHours = LocalTime.now(ZoneOffset.UTC)
                     .plusHours(12)
                     .truncatedTo(ChronoUnit.MINUTES)
                     .toString();
             backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + inTwelveHours + "'}");
-            Poll.until("the first backup is created immediately", BackupClient.TIMEOUT, () -> backups.list()
-                    .toString()
-                    .contains("s3://bucket/prefix/"));
+            Poll.until(
+                    "the first backup is created immediately",
+                    BackupClient.TIMEOUT,
+                    () -> backups.list().toString().contains("s3://bucket/prefix/"));
             try (Connection connection = cluster.leader().connect("");
                     Statement statement = connection.createStatement()) {
                 statement.execute("CREATE DATABASE shop");

@@ -65,8 +65,10 @@ class CertificateRotationIT {
         TestNode leader = cluster.leader();
         String warning = cluster.follower().name() + "'s certificate for other nodes expires at ";
         Poll.until("the leader's status warns", TIMEOUT, () -> health(leader).contains(warning));
-        Poll.until("the leader has the event", TIMEOUT, () -> get(leader, "/v1/events?kind=certificate")
-                .contains(warning));
+        Poll.until(
+                "the leader has the event",
+                TIMEOUT,
+                () -> get(leader, "/v1/events?kind=certificate").contains(warning));
         assertThat(get(leader, "/metrics")).contains(RENEWALS_DUE + "1");
     }
 
@@ -84,8 +86,10 @@ class CertificateRotationIT {
         assertThat(leader.send("POST", "/v1/nodes/" + follower.name() + "/reseed", "")
                         .statusCode())
                 .isEqualTo(202);
-        Poll.until("the reseed ends", TIMEOUT, () -> get(leader, "/v1/events")
-                .contains(follower.name() + " was reseeded"));
+        Poll.until(
+                "the reseed ends",
+                TIMEOUT,
+                () -> get(leader, "/v1/events").contains(follower.name() + " was reseeded"));
         cluster.assertEnginesEqual();
     }
 

@@ -366,8 +366,10 @@ class ChangesIT {
                     + " 'Binlog Dump'";
             Poll.until("the replica reads", TIMEOUT, () -> queryValue(dumps).equals("1"));
             execute("REVOKE REPLICATION SLAVE ON *.* FROM cdc");
-            Poll.until("the replica is disconnected", TIMEOUT, () -> queryValue(dumps)
-                    .equals("0"));
+            Poll.until(
+                    "the replica is disconnected",
+                    TIMEOUT,
+                    () -> queryValue(dumps).equals("0"));
         }
 
         private void replicateFrom(int node) throws SQLException {

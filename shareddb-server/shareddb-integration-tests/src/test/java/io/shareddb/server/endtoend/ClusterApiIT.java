@@ -75,7 +75,9 @@ class ClusterApiIT {
         assertThat(started.status()).as(started.body().toString()).isEqualTo(202);
         String id = started.body().path("operation").path("id").asText();
         return Poll.value(
-                () -> "operation " + id + " ends", TIMEOUT, () -> Optional.of(get(node, "/v1/operations/" + id))
+                () -> "operation " + id + " ends",
+                TIMEOUT,
+                () -> Optional.of(get(node, "/v1/operations/" + id))
                         .filter(operation -> !operation.path("state").asText().equals("running")));
     }
 
@@ -101,8 +103,10 @@ class ClusterApiIT {
         }
 
         void await(String text) {
-            Poll.until(() -> text + " appears in the event stream; " + lines, TIMEOUT, () -> List.copyOf(lines).stream()
-                    .anyMatch(line -> line.contains(text)));
+            Poll.until(
+                    () -> text + " appears in the event stream; " + lines,
+                    TIMEOUT,
+                    () -> List.copyOf(lines).stream().anyMatch(line -> line.contains(text)));
         }
 
         @Override
@@ -122,11 +126,13 @@ class ClusterApiIT {
         int successor = (leader + 1) % cluster.nodes().size();
         int third = (leader + 2) % cluster.nodes().size();
         String body = "{\"to\":\"" + nodeName(successor) + "\"}";
-        Poll.until("the preview allows the switchover", TIMEOUT, () -> send(
-                        third, "POST", "/v1/cluster/switchover?dryRun=true", body)
-                .body()
-                .path("allowed")
-                .asBoolean()); // A node learns of its peers' recovery with a short delay.
+        Poll.until(
+                "the preview allows the switchover",
+                TIMEOUT,
+                () -> send(third, "POST", "/v1/cluster/switchover?dryRun=true", body)
+                        .body()
+                        .path("allowed")
+                        .asBoolean()); // A node learns of its peers' recovery with a short delay.
         assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(nodeName(leader));
 
         try (EventCollector events = new EventCollector(leader, "")) {
@@ -148,15 +154,19 @@ class ClusterApiIT {
             events.await(nodeName(successor) + " became the leader (switchover from " + nodeName(leader) + ")");
         }
         for (TestNode node : cluster.nodes()) {
-            JsonNode event = Poll.value(() -> "every node has the event", TIMEOUT, () -> Optional.of(
-                            get(node.index(), "/v1/events?kind=leader")
+            JsonNode event = Poll.value(
+                    () -> "every node has the event",
+                    TIMEOUT,
+                    () -> Optional.of(get(node.index(), "/v1/events?kind=leader")
                                     .path("items")
                                     .path(0))
-                    .filter(newest ->
-                            newest.path("text").asText().startsWith(nodeName(successor) + " became the leader")));
-            assertThat(event.path("votes")).as(event.toString()).hasSize(3).allSatisfy(vote -> assertThat(
-                            vote.path("seq").asText())
-                    .matches("[0-9]+"));
+                            .filter(newest -> newest.path("text")
+                                    .asText()
+                                    .startsWith(nodeName(successor) + " became the leader")));
+            assertThat(event.path("votes"))
+                    .as(event.toString())
+                    .hasSize(3)
+                    .allSatisfy(vote -> assertThat(vote.path("seq").asText()).matches("[0-9]+"));
             assertThat(get(node.index(), "/v1/cluster").path("leaderSince").asText())
                     .isNotEmpty();
         }
@@ -231,9 +241,11 @@ class ClusterApiIT {
                 .set(Setting.NODE_KIND, "witness")
                 .start();
         String body = "{\"address\":\"127.0.0.1:" + fourth.clusterPort() + "\"}";
-        Response started = Poll.value(() -> "the request to add the node is accepted", TIMEOUT, () -> Optional.of(
-                        send(apiNode, "POST", "/v1/nodes", body))
-                .filter(response -> response.status() == 202));
+        Response started = Poll.value(
+                () -> "the request to add the node is accepted",
+                TIMEOUT,
+                () -> Optional.of(send(apiNode, "POST", "/v1/nodes", body))
+                        .filter(response -> response.status() == 202));
         assertThat(awaitCompletion(apiNode, started).path("result").path("node").asText())
                 .isEqualTo("node4");
         assertThat(send(apiNode, "GET", "/v1/cluster", "").body().path("nodes"))
@@ -253,9 +265,10 @@ class ClusterApiIT {
                 .isEqualTo(409);
         Response started = send(leader, "POST", "/v1/nodes/" + nodeName(node) + "/reseed", "");
         assertThat(awaitCompletion(leader, started).path("state").asText()).isEqualTo("done");
-        Poll.until("the event is recorded", TIMEOUT, () -> texts(
-                        get(leader, "/v1/events").path("items"))
-                .contains(nodeName(node) + " was reseeded"));
+        Poll.until(
+                "the event is recorded",
+                TIMEOUT,
+                () -> texts(get(leader, "/v1/events").path("items")).contains(nodeName(node) + " was reseeded"));
     }
 
     @Test
@@ -266,11 +279,14 @@ class ClusterApiIT {
         long operator = cluster.node(stopped).operatorPid();
         Processes.suspend(operator);
         try {
-            Poll.until("the cluster's health reports the unreachable node", TIMEOUT, () -> get(apiNode, "/v1/cluster")
-                    .path("health")
-                    .path("sentence")
-                    .asText()
-                    .contains(nodeName(stopped) + " is unreachable"));
+            Poll.until(
+                    "the cluster's health reports the unreachable node",
+                    TIMEOUT,
+                    () -> get(apiNode, "/v1/cluster")
+                            .path("health")
+                            .path("sentence")
+                            .asText()
+                            .contains(nodeName(stopped) + " is unreachable"));
             for (String path : List.of(
                     "/v1/cluster",
                     "/v1/nodes",
@@ -283,14 +299,17 @@ class ClusterApiIT {
             JsonNode preview = send(apiNode, "POST", "/v1/nodes/" + nodeName(stopped) + "/drain?dryRun=true", "")
                     .body();
             assertThat(preview.path("allowed").asBoolean(true)).isFalse();
-            Poll.until("the event is recorded", TIMEOUT, () -> texts(
-                            get(apiNode, "/v1/events").path("items"))
-                    .contains(nodeName(stopped) + " is unreachable"));
+            Poll.until(
+                    "the event is recorded",
+                    TIMEOUT,
+                    () -> texts(get(apiNode, "/v1/events").path("items"))
+                            .contains(nodeName(stopped) + " is unreachable"));
         } finally {
             Processes.kill(operator); // The supervisor restarts the operator.
         }
-        Poll.until("the restarted node has the event", TIMEOUT, () -> texts(
-                        get(stopped, "/v1/events").path("items"))
-                .contains(nodeName(stopped) + " is unreachable"));
+        Poll.until(
+                "the restarted node has the event",
+                TIMEOUT,
+                () -> texts(get(stopped, "/v1/events").path("items")).contains(nodeName(stopped) + " is unreachable"));
     }
 }

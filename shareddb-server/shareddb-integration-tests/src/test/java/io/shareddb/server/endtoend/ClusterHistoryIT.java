@@ -238,8 +238,11 @@ class ClusterHistoryIT {
 
     /** Waits until the follower has the transaction, and returns it. */
     private JsonNode awaitTransaction(String seq) {
-        return Poll.value(() -> "transaction " + seq, TIMEOUT, () -> Optional.of(api.get("/v1/transactions/" + seq))
-                        .filter(response -> response.status() != 404))
+        return Poll.value(
+                        () -> "transaction " + seq,
+                        TIMEOUT,
+                        () -> Optional.of(api.get("/v1/transactions/" + seq))
+                                .filter(response -> response.status() != 404))
                 .json();
     }
 

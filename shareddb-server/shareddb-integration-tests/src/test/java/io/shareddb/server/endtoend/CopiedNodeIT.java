@@ -35,9 +35,10 @@ class CopiedNodeIT {
             replicate(leader.start(), replica, "only_in_original");
 
             for (TestNode copy : copies) {
-                copy.start().await("is refused", status -> status.path("reason")
-                        .asText()
-                        .contains("refused as a copy"));
+                copy.start()
+                        .await(
+                                "is refused",
+                                status -> status.path("reason").asText().contains("refused as a copy"));
                 assertThatThrownBy(() -> copy.execute("CREATE DATABASE leaked")).isInstanceOf(SQLException.class);
             }
             leader.await("warns", status -> status.path("reason").asText().contains("a copy of node1"));

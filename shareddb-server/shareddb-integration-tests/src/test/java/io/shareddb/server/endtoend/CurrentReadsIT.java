@@ -208,8 +208,9 @@ class CurrentReadsIT {
             cluster.leader().execute("DROP DATABASE short_lived");
 
             assertThatThrownBy(() -> cluster.follower().connect("short_lived").close())
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(1049));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(1049));
         }
     }
 

@@ -98,10 +98,13 @@ class DiskIT {
                 statement.execute("LOCK TABLES shop.t WRITE");
                 ApiClient.Response restore =
                         backups.api().send("POST", "/v1/restore", BackupClient.rollbackRequest(seq, "shop"));
-                Poll.until("the restore waits", BackupClient.TIMEOUT, () -> !Engines.column(
-                                statement,
-                                "SELECT id FROM information_schema.processlist WHERE info LIKE 'LOCK TABLES%'")
-                        .isEmpty());
+                Poll.until(
+                        "the restore waits",
+                        BackupClient.TIMEOUT,
+                        () -> !Engines.column(
+                                        statement,
+                                        "SELECT id FROM information_schema.processlist WHERE info LIKE 'LOCK TABLES%'")
+                                .isEmpty());
                 scratch.fill();
                 statement.execute("UNLOCK TABLES");
                 assertThat(backups.awaitFailure(restore)).contains("MB free", "Nothing was changed");

@@ -60,8 +60,11 @@ class EmbeddedIT {
             one.onRoleChange(roles::add);
             one.awaitReady(Duration.ofMinutes(3));
             two.awaitReady(Duration.ofMinutes(3));
-            Poll.until("one node leads and one follows", Duration.ofMinutes(1), () -> EnumSet.of(one.role(), two.role())
-                    .equals(EnumSet.of(SharedDbNode.Role.LEADER, SharedDbNode.Role.FOLLOWER)));
+            Poll.until(
+                    "one node leads and one follows",
+                    Duration.ofMinutes(1),
+                    () -> EnumSet.of(one.role(), two.role())
+                            .equals(EnumSet.of(SharedDbNode.Role.LEADER, SharedDbNode.Role.FOLLOWER)));
             Poll.until("the initial database is on both nodes", Duration.ofMinutes(1), () -> {
                 try (Connection first = connect(one);
                         Connection second = connect(two)) {

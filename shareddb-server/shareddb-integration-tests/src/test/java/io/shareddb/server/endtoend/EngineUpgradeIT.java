@@ -60,9 +60,12 @@ class EngineUpgradeIT {
                 long startNanos = System.nanoTime();
                 TestNode first = cluster.follower();
                 upgrade(cluster, first.set(Setting.LEADER_PRIORITY, "10"), newer);
-                Poll.until("the status names the next step", TIMEOUT, () -> first.send("GET", "/v1/cluster", "")
-                        .body()
-                        .contains("1 of 3 engines run " + series + ": upgrade"));
+                Poll.until(
+                        "the status names the next step",
+                        TIMEOUT,
+                        () -> first.send("GET", "/v1/cluster", "")
+                                .body()
+                                .contains("1 of 3 engines run " + series + ": upgrade"));
                 assertEveryNodeWrites(cluster);
                 Connection lasting = first.connect("load_test");
                 assertWrites(lasting);
@@ -229,7 +232,9 @@ class EngineUpgradeIT {
     }
 
     private static void awaitReason(TestNode node, String text) {
-        Poll.until(() -> node + " reports: " + text + ", not: " + node.reason(), TIMEOUT, () -> node.reason()
-                .contains(text));
+        Poll.until(
+                () -> node + " reports: " + text + ", not: " + node.reason(),
+                TIMEOUT,
+                () -> node.reason().contains(text));
     }
 }

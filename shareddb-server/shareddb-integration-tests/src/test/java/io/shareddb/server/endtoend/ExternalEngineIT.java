@@ -113,9 +113,10 @@ class ExternalEngineIT {
 
             try (TestCluster other = TestCluster.builder().nodes(1).build()) {
                 TestNode foreignNode = engines.get(0).assignTo(other.node(0)).start();
-                Poll.until(() -> "refused: " + foreignNode.status(), TIMEOUT, () -> foreignNode
-                        .reason()
-                        .contains("belongs to node"));
+                Poll.until(
+                        () -> "refused: " + foreignNode.status(),
+                        TIMEOUT,
+                        () -> foreignNode.reason().contains("belongs to node"));
                 assertThat(foreignNode.reason()).contains("which is running", "was not changed");
             }
         }
@@ -141,8 +142,10 @@ class ExternalEngineIT {
             engine.start();
             try (TestCluster cluster = TestCluster.builder().nodes(1).build()) {
                 TestNode node = engine.assignTo(cluster.node(0)).start();
-                Poll.until(() -> "refused: " + node.status(), TIMEOUT, () -> node.reason()
-                        .contains("cannot be used"));
+                Poll.until(
+                        () -> "refused: " + node.status(),
+                        TIMEOUT,
+                        () -> node.reason().contains("cannot be used"));
                 assertThat(node.reason())
                         .contains("log_bin is OFF", "under 'command:'): --log-bin=binlog", "[mysqld]: log-bin=binlog");
                 try (Connection connection = engine.connect();

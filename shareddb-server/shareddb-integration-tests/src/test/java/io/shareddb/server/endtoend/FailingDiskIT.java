@@ -115,8 +115,10 @@ class FailingDiskIT {
                 try (RowWriters writers = RowWriters.start(cluster, "broken", WRITERS)) {
                     writers.awaitAcknowledged(500, TIMEOUT);
 
-                    Poll.until("the operator exits", TIMEOUT, () -> node.lastExitCode()
-                            .isPresent());
+                    Poll.until(
+                            "the operator exits",
+                            TIMEOUT,
+                            () -> node.lastExitCode().isPresent());
                     disks.get(node.index()).replace();
                     assertRecovered(writers);
                 }

@@ -158,8 +158,9 @@ public abstract class FamilyContract {
     @Test
     void engineInheritsNoSettingOfTheOperator() throws IOException {
         assertThat(variableNames(node.operatorPid())).contains(Setting.DB_INIT_PASS.name());
-        assertThat(variableNames(node.enginePid())).contains("PATH").noneMatch(name -> Setting.ofVariable(name)
-                .isPresent());
+        assertThat(variableNames(node.enginePid()))
+                .contains("PATH")
+                .noneMatch(name -> Setting.ofVariable(name).isPresent());
     }
 
     private static List<String> variableNames(long pid) throws IOException {

@@ -53,8 +53,10 @@ class FirstBackupIT {
         try (TestCluster cluster = builder().set(Setting.BACKUP_VERIFY, "false").start()) {
             TestNode node = cluster.leader();
             BackupClient backups = client(cluster);
-            Poll.until("the target has a backup", BackupClient.TIMEOUT, () -> archive(backups)
-                    .hasNonNull("toSeq"));
+            Poll.until(
+                    "the target has a backup",
+                    BackupClient.TIMEOUT,
+                    () -> archive(backups).hasNonNull("toSeq"));
             JsonNode backup = backups.list().get(0);
             node.stop();
             Files.writeString(
@@ -62,14 +64,19 @@ class FirstBackupIT {
 
             node.set(Setting.BACKUP_VERIFY, "true").start();
             cluster.awaitReady();
-            Poll.until("the status names the backup", BackupClient.TIMEOUT, () -> problem(backups)
-                    .contains("the verification of " + backup.path("id").asText() + " failed"));
+            Poll.until(
+                    "the status names the backup",
+                    BackupClient.TIMEOUT,
+                    () -> problem(backups)
+                            .contains("the verification of " + backup.path("id").asText() + " failed"));
             assertThat(backups.api().get("/v1/events").text()).contains("the damaged copy on");
             assertThat(backups.api().get("/metrics").text()).containsPattern("(?m)^shareddb_archive_problem\\S* 1");
 
             backups.run(BackupClient.path(backup) + "/verify", "");
-            Poll.until("the status has no problem", BackupClient.TIMEOUT, () -> problem(backups)
-                    .isEmpty());
+            Poll.until(
+                    "the status has no problem",
+                    BackupClient.TIMEOUT,
+                    () -> problem(backups).isEmpty());
         }
     }
 

@@ -50,8 +50,10 @@ class FluxMigrationIT {
             }
             cluster.startNodes();
             TestNode first = cluster.node(0);
-            Poll.until(() -> "the engines are compared: " + first.status(), TIMEOUT, () -> first.reason()
-                    .matches("(?is).*(no difference|they differ).*"));
+            Poll.until(
+                    () -> "the engines are compared: " + first.status(),
+                    TIMEOUT,
+                    () -> first.reason().matches("(?is).*(no difference|they differ).*"));
             assertThat(first.reason()).containsIgnoringCase("no difference").doesNotContain("flux_backlog");
 
             cluster.nodes().forEach(TestNode::stop);

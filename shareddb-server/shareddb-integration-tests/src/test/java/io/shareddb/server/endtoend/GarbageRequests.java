@@ -69,13 +69,13 @@ final class GarbageRequests {
         samples.add(new Sample(method, target, body));
         for (JsonNode parameter : parameters) {
             String name = parameter.path("name").asText();
-            GARBAGE_PARAMETERS.forEach(
-                    text -> samples.add(new Sample(method, target(template, parameters, Map.of(name, text)), body)));
+            GARBAGE_PARAMETERS.forEach(text ->
+                    samples.add(new Sample(method, target(template, parameters, Map.of(name, text)), body)));
         }
         schema.path("properties")
                 .fieldNames()
-                .forEachRemaining(name -> GARBAGE_FIELDS.forEach(
-                        value -> samples.add(new Sample(method, target, body(schema, Map.of(name, value))))));
+                .forEachRemaining(name -> GARBAGE_FIELDS.forEach(value ->
+                        samples.add(new Sample(method, target, body(schema, Map.of(name, value))))));
         if (schema.isObject()) {
             GARBAGE_BODIES.forEach(garbage -> samples.add(new Sample(method, target, garbage)));
         }

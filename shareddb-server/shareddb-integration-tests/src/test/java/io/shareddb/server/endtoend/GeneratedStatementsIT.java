@@ -340,8 +340,10 @@ class GeneratedStatementsIT {
             statement.execute("INSERT INTO t VALUES (1, '')");
             new Thread(rename).start();
             String waiting = "SELECT 1 FROM information_schema.processlist WHERE state LIKE '%table metadata lock'";
-            Poll.until("the RENAME waits", Duration.ofSeconds(30), () -> !Engines.column(observer, waiting)
-                    .isEmpty());
+            Poll.until(
+                    "the RENAME waits",
+                    Duration.ofSeconds(30),
+                    () -> !Engines.column(observer, waiting).isEmpty());
             statement.execute("UPDATE t SET s = 'y'");
             assertThatThrownBy(() -> statement.execute("DELETE FROM a")).hasMessageContaining("Deadlock");
         }

@@ -80,8 +80,10 @@ class HostileClientsIT {
 
         assertThat(cluster.nodes().stream().map(TestNode::operatorPid).toList()).isEqualTo(operatorPids);
         for (TestNode node : cluster.nodes()) {
-            Poll.until("the hostile sessions end", Duration.ofMinutes(1), () -> hostileSessions(node)
-                    .isEmpty());
+            Poll.until(
+                    "the hostile sessions end",
+                    Duration.ofMinutes(1),
+                    () -> hostileSessions(node).isEmpty());
             long after = liveHeapBytes(node);
             log.info("{}: live heap before={} after={}", node, before.get(node.index()), after);
             assertThat(after).isLessThan(before.get(node.index()) + MAX_GROWTH_BYTES);

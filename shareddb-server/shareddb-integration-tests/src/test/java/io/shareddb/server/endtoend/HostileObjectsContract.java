@@ -230,9 +230,10 @@ public abstract class HostileObjectsContract {
         if (response.has("operation")) {
             String id = response.at("/operation/id").asText();
             arguments.put("operations", id);
-            JsonNode ended =
-                    Poll.value(() -> operation.id() + " ends", TIMEOUT, () -> Optional.of(get("/v1/operations/" + id))
-                            .filter(state -> state.hasNonNull("endedAt")));
+            JsonNode ended = Poll.value(
+                    () -> operation.id() + " ends",
+                    TIMEOUT,
+                    () -> Optional.of(get("/v1/operations/" + id)).filter(state -> state.hasNonNull("endedAt")));
             if (!ended.path("state").asText().equals("done") && !MAY_FAIL.contains(operation.id())) {
                 findings.add(operation.id() + " failed: " + ended);
             }

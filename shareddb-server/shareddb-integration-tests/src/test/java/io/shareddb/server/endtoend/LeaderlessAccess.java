@@ -37,9 +37,10 @@ public final class LeaderlessAccess {
     public static void assertOnlyTheLocalTokenAdministers(TestNode node, String user) throws Exception {
         String diagnostics = "/v1/nodes/" + node.name() + "/diagnostics";
         node.await("has no leader", status -> status.path("reason").asText().contains("no leader"));
-        Poll.until("the password grants the read scope", Duration.ofSeconds(60), () -> get(node, "/v1/login", user)
-                .body()
-                .contains("\"scope\":\"read\""));
+        Poll.until(
+                "the password grants the read scope",
+                Duration.ofSeconds(60),
+                () -> get(node, "/v1/login", user).body().contains("\"scope\":\"read\""));
         assertThat(get(node, "/v1/cluster", user).statusCode()).isEqualTo(200);
         assertThat(get(node, diagnostics, user).body()).contains("login-unconfirmed");
         assertThat(node.send("GET", diagnostics, "").statusCode()).isEqualTo(200);

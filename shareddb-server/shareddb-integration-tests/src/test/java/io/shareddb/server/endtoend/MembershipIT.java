@@ -92,10 +92,13 @@ class MembershipIT {
             fourth.stop();
             fourth.setPorts(FreePorts.allocate(4)).start();
             awaitFollowing(fourth, true);
-            Poll.until("the leader knows the node's new address", TIMEOUT, () -> listNodes().stream()
-                    .anyMatch(node -> node.path("name").asText().equals("node4")
-                            && fourth.url().endsWith(node.path("ui").asText())
-                            && node.path("state").asText().equals("FOLLOWING")));
+            Poll.until(
+                    "the leader knows the node's new address",
+                    TIMEOUT,
+                    () -> listNodes().stream()
+                            .anyMatch(node -> node.path("name").asText().equals("node4")
+                                    && fourth.url().endsWith(node.path("ui").asText())
+                                    && node.path("state").asText().equals("FOLLOWING")));
 
             Launcher.Outcome removal = runCli("node", "remove", "--yes", "node4");
             assertThat(removal.exitCode()).as(removal.output()).isZero();

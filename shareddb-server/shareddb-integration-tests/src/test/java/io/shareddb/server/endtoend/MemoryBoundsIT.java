@@ -80,8 +80,9 @@ class MemoryBoundsIT {
                             prepared.add(connection.prepareStatement("SELECT '" + i + padding + "' AS a"));
                         }
                     })
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(1461));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(1461));
             prepared.get(0).close();
             prepared.get(1).close();
             try (PreparedStatement next = connection.prepareStatement("SELECT '" + padding + "' AS a")) {

@@ -83,9 +83,10 @@ record ProgramStateScenario(TestCluster cluster) {
                 }
             }
             cluster.switchover();
-            assertThat(sessions).allSatisfy(session -> assertThat(errorOfNextWrite(session.connection()))
-                    .as(session.label())
-                    .isEqualTo(session.holdsState() ? ERROR_STATE_LOST : 0));
+            assertThat(sessions)
+                    .allSatisfy(session -> assertThat(errorOfNextWrite(session.connection()))
+                            .as(session.label())
+                            .isEqualTo(session.holdsState() ? ERROR_STATE_LOST : 0));
         } finally {
             for (Session session : sessions) {
                 session.connection().close();

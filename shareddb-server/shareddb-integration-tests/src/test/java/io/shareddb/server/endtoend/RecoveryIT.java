@@ -177,8 +177,9 @@ class RecoveryIT {
         survivor.await(
                 "reports the lost quorum",
                 status -> status.path("reason").asText().contains("1 of 3 voters reachable"));
-        Poll.until("an event reports the lost quorum", TIMEOUT, () -> Launcher.run(survivor, "event", "list")
-                .output()
-                .contains("has lost its quorum"));
+        Poll.until(
+                "an event reports the lost quorum",
+                TIMEOUT,
+                () -> Launcher.run(survivor, "event", "list").output().contains("has lost its quorum"));
     }
 }

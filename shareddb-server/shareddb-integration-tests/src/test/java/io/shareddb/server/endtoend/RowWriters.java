@@ -188,8 +188,10 @@ public final class RowWriters implements AutoCloseable {
      * {@code sinceNanos} to the first such acknowledgement.
      */
     Duration awaitWriteAfter(long sinceNanos, Duration timeout) {
-        Poll.until(() -> "a write after the failure; " + this, timeout, () -> firstAcknowledgementAfter(sinceNanos)
-                .isPresent());
+        Poll.until(
+                () -> "a write after the failure; " + this,
+                timeout,
+                () -> firstAcknowledgementAfter(sinceNanos).isPresent());
         return Duration.ofNanos(firstAcknowledgementAfter(sinceNanos).orElseThrow() - sinceNanos);
     }
 

@@ -70,18 +70,24 @@ class SecuredApiIT {
             cookie = logIn();
             assertThat(send("GET", "/v1/login", "", cookie).statusCode()).isEqualTo(200);
             send("DELETE", "/v1/login", "", cookie);
-            Poll.until("the logout is stored", TIMEOUT, () -> queryValue("SELECT COUNT(*) FROM shareddb.logouts")
-                    .equals("1"));
-            Poll.until("the login is audited", TIMEOUT, () -> send("GET", "/v1/audit", "", ROOT)
-                    .body()
-                    .contains("POST /v1/login"));
+            Poll.until(
+                    "the logout is stored",
+                    TIMEOUT,
+                    () -> queryValue("SELECT COUNT(*) FROM shareddb.logouts").equals("1"));
+            Poll.until(
+                    "the login is audited",
+                    TIMEOUT,
+                    () -> send("GET", "/v1/audit", "", ROOT).body().contains("POST /v1/login"));
         }
         try (SharedDbNode node = start("the second secret", "the first secret")) {
             node.awaitReady(TIMEOUT);
             assertThat(send("GET", "/v1/login", "", cookie).statusCode()).isEqualTo(401);
-            Poll.until("everything is encrypted again", TIMEOUT, () -> send("GET", "/v1/events", "", ROOT)
-                    .body()
-                    .contains("encrypted with the current CLUSTER_SECRET"));
+            Poll.until(
+                    "everything is encrypted again",
+                    TIMEOUT,
+                    () -> send("GET", "/v1/events", "", ROOT)
+                            .body()
+                            .contains("encrypted with the current CLUSTER_SECRET"));
         }
         try (SharedDbNode node = start("the second secret", "")) {
             node.awaitReady(TIMEOUT);

@@ -211,10 +211,12 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'1s'}")
                         .status())
                 .isEqualTo(200);
-        JsonNode report = Poll.value(() -> "a repair follows the check", TIMEOUT, () -> Optional.of(
-                        api().get("/v1/check").json())
-                .filter(last -> last.path("outcome").asText().equals("repaired")
-                        && last.path("differences").toString().contains("checked.a")));
+        JsonNode report = Poll.value(
+                () -> "a repair follows the check",
+                TIMEOUT,
+                () -> Optional.of(api().get("/v1/check").json())
+                        .filter(last -> last.path("outcome").asText().equals("repaired")
+                                && last.path("differences").toString().contains("checked.a")));
         assertThat(report.path("differences"))
                 .extracting(difference -> difference.path("name").asText())
                 .containsExactly("checked.a", "checked.c");
@@ -277,9 +279,10 @@ record SelfCheckScenario(TestCluster cluster) {
         ApiClient.Response started = api().send("POST", "/v1/check", request);
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
-        JsonNode finished = Poll.value(() -> "the check finishes; " + cluster.describe(), TIMEOUT, () -> Optional.of(
-                        api().get(path).json())
-                .filter(operation -> operation.hasNonNull("endedAt")));
+        JsonNode finished = Poll.value(
+                () -> "the check finishes; " + cluster.describe(),
+                TIMEOUT,
+                () -> Optional.of(api().get(path).json()).filter(operation -> operation.hasNonNull("endedAt")));
         assertThat(finished.path("state").asText()).as("%s", finished).isEqualTo("done");
         return api().get("/v1/check").json();
     }

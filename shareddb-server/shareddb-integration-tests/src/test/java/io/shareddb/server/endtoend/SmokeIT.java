@@ -75,8 +75,10 @@ class SmokeIT {
                 new Socket(InetAddress.getLoopbackAddress(), node.clientPort()).close();
                 return true;
             });
-            Poll.until(node + " accepts a login", TIMEOUT, () -> query(node, "SELECT 1")
-                    .equals(List.of("1")));
+            Poll.until(
+                    node + " accepts a login",
+                    TIMEOUT,
+                    () -> query(node, "SELECT 1").equals(List.of("1")));
         }
         up.awaitReady();
     }
@@ -308,9 +310,10 @@ class SmokeIT {
         assertThat(api.getAs("Bearer " + token, "/v1/secrets/key").text()).contains("hidden");
         assertThat(api.getAs("Bearer " + token, "/v1/cluster").status()).isEqualTo(403);
         assertThat(api.getAs("Bearer wrong", "/v1/secrets/key").status()).isEqualTo(401);
-        Poll.until("the audit log has the change", TIMEOUT, () -> api.get("/v1/audit")
-                .text()
-                .contains("PUT /v1/secrets/key"));
+        Poll.until(
+                "the audit log has the change",
+                TIMEOUT,
+                () -> api.get("/v1/audit").text().contains("PUT /v1/secrets/key"));
 
         assertThat(cluster.leader().send("GET", "/metrics", "").body()).contains("shareddb_", "jvm_");
         assertThat(cluster.leader().send("GET", "/", "").body()).contains("<script");
@@ -491,8 +494,10 @@ class SmokeIT {
         List<Long> processes = runningPids();
 
         Processes.kill(up.pid());
-        Poll.until("operators and engines have exited", TIMEOUT, () -> processes.stream()
-                .noneMatch(Processes::isAlive));
+        Poll.until(
+                "operators and engines have exited",
+                TIMEOUT,
+                () -> processes.stream().noneMatch(Processes::isAlive));
         up.close();
         up = new UpProcess(cluster);
         up.awaitReady();

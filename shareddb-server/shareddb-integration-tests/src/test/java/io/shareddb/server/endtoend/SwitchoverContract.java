@@ -142,16 +142,20 @@ public abstract class SwitchoverContract {
         ApiClient api =
                 new ApiClient(cluster.leader().adminPort(), ApiClient.basic(cluster.user(), cluster.password()));
         Poll.until(
-                "a follower can take over", TIMEOUT, () -> api.send("POST", "/v1/cluster/switchover?dryRun=true", "{}")
+                "a follower can take over",
+                TIMEOUT,
+                () -> api.send("POST", "/v1/cluster/switchover?dryRun=true", "{}")
                         .text()
                         .contains("\"allowed\":true"));
         ApiClient.Response started = api.send("POST", "/v1/cluster/switchover", "{}");
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         String path =
                 "/v1/operations/" + started.json().path("operation").path("id").asText();
-        return Poll.value(() -> "the switchover has ended", TIMEOUT, () -> Optional.of(
-                        api.get(path).json())
-                .filter(operation -> Set.of("done", "failed")
-                        .contains(operation.path("state").asText())));
+        return Poll.value(
+                () -> "the switchover has ended",
+                TIMEOUT,
+                () -> Optional.of(api.get(path).json())
+                        .filter(operation -> Set.of("done", "failed")
+                                .contains(operation.path("state").asText())));
     }
 }

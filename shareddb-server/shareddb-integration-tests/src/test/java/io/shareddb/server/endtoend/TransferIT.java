@@ -123,8 +123,10 @@ class TransferIT {
                 () -> "another node leads; " + cluster.describe(),
                 RECOVERY_TIMEOUT,
                 () -> drained.httpStatus("/primary") == 503 && cluster.leader() != drained);
-        Poll.until("the node reports that it is draining", RECOVERY_TIMEOUT, () -> drained.state()
-                .equals("DRAINING"));
+        Poll.until(
+                "the node reports that it is draining",
+                RECOVERY_TIMEOUT,
+                () -> drained.state().equals("DRAINING"));
         assertThat(drained.httpStatus("/readyz")).isEqualTo(503);
         assertThat(runCli("cluster", "switchover", name).exitCode()).isEqualTo(7);
         assertThat(runCli("node", "resume", name).exitCode()).isZero();
@@ -147,8 +149,10 @@ class TransferIT {
         awaitGlobalsOnAllEngines("123 ANSI_QUOTES 400000");
         TestNode restarted = cluster.follower();
         restarted.killEngine();
-        Poll.until("the engine is restarted", RECOVERY_TIMEOUT, () -> !globalsOnAllEngines()
-                .contains("down"));
+        Poll.until(
+                "the engine is restarted",
+                RECOVERY_TIMEOUT,
+                () -> !globalsOnAllEngines().contains("down"));
         cluster.awaitHealthy();
         assertThat(runCli("cluster", "switchover", restarted.name()).exitCode()).isZero();
         awaitGlobalsOnAllEngines("123 ANSI_QUOTES 400000");
@@ -187,8 +191,10 @@ class TransferIT {
     }
 
     private static void awaitGlobalsOnAllEngines(String values) {
-        Poll.until(() -> values + " everywhere: " + globalsOnAllEngines(), RECOVERY_TIMEOUT, () -> globalsOnAllEngines()
-                .equals(List.of(values, values, values)));
+        Poll.until(
+                () -> values + " everywhere: " + globalsOnAllEngines(),
+                RECOVERY_TIMEOUT,
+                () -> globalsOnAllEngines().equals(List.of(values, values, values)));
     }
 
     private static List<String> globalsOnAllEngines() {

@@ -112,8 +112,9 @@ class TutorialIT {
             // The tutorial tells readers to repeat this command.
             if (commands.endsWith("./shareddb status") && block.group(2) != null) {
                 Poll.until(
-                        commands, TIMEOUT, () -> expected.matcher(run(commands).output())
-                                .find());
+                        commands,
+                        TIMEOUT,
+                        () -> expected.matcher(run(commands).output()).find());
             } else if (!commands.startsWith(UP)) {
                 Launcher.Outcome outcome = run(commands);
                 assertThat(outcome.exitCode())

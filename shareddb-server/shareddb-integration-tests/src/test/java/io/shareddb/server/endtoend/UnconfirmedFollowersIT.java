@@ -65,8 +65,11 @@ class UnconfirmedFollowersIT {
         assertThat(cluster.leader().send("GET", "/v1/events", "").body()).doesNotContain("reseed");
 
         String beforeBackup = String.valueOf(migratedSeq);
-        Poll.until("a backup follows the change", REPAIR_TIMEOUT, () -> backups.list().stream()
-                .anyMatch(backup -> backup.path("name").asText().equals("after-schema-change")));
+        Poll.until(
+                "a backup follows the change",
+                REPAIR_TIMEOUT,
+                () -> backups.list().stream()
+                        .anyMatch(backup -> backup.path("name").asText().equals("after-schema-change")));
         String afterBackup = String.valueOf(cluster.leader().committedSeq());
         cluster.leader().execute("DROP TABLE shop.t", "DROP TABLE shop.seed");
 
@@ -111,8 +114,10 @@ class UnconfirmedFollowersIT {
     void acknowledgedUpdateStaysOnItsRowIfTheLeaderCrashesBeforeAndDuringTheRepair() throws Exception {
         TestNode leader = migrateAndKillLeader();
         leader.start();
-        Poll.until("a follower reseeds", REPAIR_TIMEOUT, () -> cluster.nodes().stream()
-                .anyMatch(node -> node.state().equals("RESEEDING")));
+        Poll.until(
+                "a follower reseeds",
+                REPAIR_TIMEOUT,
+                () -> cluster.nodes().stream().anyMatch(node -> node.state().equals("RESEEDING")));
         leader.kill();
         leader.start();
         assertAllNodesHaveTheLeadersRows();

@@ -490,8 +490,9 @@ class WebUiIT {
         browser.awaitLoaded();
         Object bytes = browser.page()
                 .evaluate("performance.getEntries().reduce((sum, one) => sum + (one.transferSize ?? 0), 0)");
-        assertThat(bytes).isInstanceOfSatisfying(Number.class, size -> assertThat(size.intValue())
-                .isBetween(50_000, 300_000));
+        assertThat(bytes)
+                .isInstanceOfSatisfying(
+                        Number.class, size -> assertThat(size.intValue()).isBetween(50_000, 300_000));
     }
 
     @Test

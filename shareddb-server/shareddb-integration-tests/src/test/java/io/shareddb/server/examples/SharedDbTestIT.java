@@ -50,8 +50,9 @@ class SharedDbTestIT {
                         message -> assertThat(message).contains("READ_CONSISTENZY=strong (expected: NAME=VALUE"),
                         message -> assertThat(message).contains("the engines differ", "`planted`.`t`"));
         assertThat(listener.getSummary().getTestsSucceededCount()).isEqualTo(2);
-        assertThat(clusters).hasSize(3).allSatisfy(cluster -> assertThat(cluster.directory())
-                .doesNotExist());
+        assertThat(clusters)
+                .hasSize(3)
+                .allSatisfy(cluster -> assertThat(cluster.directory()).doesNotExist());
         assertThat(clusters.get(1)).isSameAs(clusters.get(0)).isNotSameAs(clusters.get(2));
     }
 

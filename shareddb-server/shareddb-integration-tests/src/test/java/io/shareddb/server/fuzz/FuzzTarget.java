@@ -60,18 +60,17 @@ enum FuzzTarget {
         void parse(ByteBuf in) {
             int kind = Fields.readInt1(in);
             Capabilities capabilities = new Capabilities(Fields.readInt8(in));
-            Object unused =
-                    switch (kind) {
-                        case 0 -> LoginPacket.read(in);
-                        case 1 -> Greeting.read(in);
-                        case 2 -> OkPacket.read(in, capabilities);
-                        case 3 -> ErrPacket.read(in);
-                        case 4 -> ColumnDefinition.read(in, capabilities);
-                        case 5 -> TextRow.read(in);
-                        case 6 -> PrepareOk.read(in);
-                        case 7 -> AuthSwitchRequest.read(in);
-                        default -> Command.read(in, capabilities, StandardCharsets.UTF_8);
-                    };
+            Object unused = switch (kind) {
+                case 0 -> LoginPacket.read(in);
+                case 1 -> Greeting.read(in);
+                case 2 -> OkPacket.read(in, capabilities);
+                case 3 -> ErrPacket.read(in);
+                case 4 -> ColumnDefinition.read(in, capabilities);
+                case 5 -> TextRow.read(in);
+                case 6 -> PrepareOk.read(in);
+                case 7 -> AuthSwitchRequest.read(in);
+                default -> Command.read(in, capabilities, StandardCharsets.UTF_8);
+            };
         }
     },
 
@@ -105,21 +104,19 @@ enum FuzzTarget {
     BINLOG {
         @Override
         void parse(ByteBuf in) {
-            Object unused =
-                    switch (Fields.readInt1(in)) {
-                        case 0 -> FormatDescriptionEvent.read(in);
-                        case 1 -> MariaDbGtidEvent.read(in, Checksum.NONE);
-                        case 2 -> MariaDbGtidListEvent.read(in, Checksum.NONE);
-                        case 3 -> MySqlGtidEvent.read(in, Checksum.NONE);
-                        case 4 -> GtidSetCodec.read(in);
-                        case 5 -> QueryEvent.read(in, Checksum.NONE);
-                        case 6 -> RotateEvent.read(in, Checksum.NONE);
-                        default -> {
-                            TableMapEvent table =
-                                    TableMapEvent.read(Fields.readSlice(in, Fields.readInt2(in)), Checksum.NONE);
-                            yield RowsEvent.read(in, Checksum.NONE, table, row -> {});
-                        }
-                    };
+            Object unused = switch (Fields.readInt1(in)) {
+                case 0 -> FormatDescriptionEvent.read(in);
+                case 1 -> MariaDbGtidEvent.read(in, Checksum.NONE);
+                case 2 -> MariaDbGtidListEvent.read(in, Checksum.NONE);
+                case 3 -> MySqlGtidEvent.read(in, Checksum.NONE);
+                case 4 -> GtidSetCodec.read(in);
+                case 5 -> QueryEvent.read(in, Checksum.NONE);
+                case 6 -> RotateEvent.read(in, Checksum.NONE);
+                default -> {
+                    TableMapEvent table = TableMapEvent.read(Fields.readSlice(in, Fields.readInt2(in)), Checksum.NONE);
+                    yield RowsEvent.read(in, Checksum.NONE, table, row -> {});
+                }
+            };
         }
     },
 

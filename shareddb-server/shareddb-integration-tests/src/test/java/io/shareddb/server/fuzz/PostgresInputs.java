@@ -55,22 +55,20 @@ final class PostgresInputs {
                 : new Md5Challenge("md5", RANDOM);
         for (Message message = Message.poll(in, 1 << 16); message != null; message = Message.poll(in, 1 << 16)) {
             ByteBuf body = message.body();
-            Object unused =
-                    switch (message.type()) {
-                        case 'p' ->
-                            assertThat(challenge.onAnswer(body, Unpooled.buffer()))
-                                    .isNotEqualTo(Challenge.Verdict.ACCEPTED);
-                        case 'N' -> ErrorResponse.read(body);
-                        case 'T' -> BackendMessages.readDataRow(body);
-                        case 'Z' -> TransactionStatus.read(body);
-                        case 'y' -> LeaderReport.read(body);
-                        default ->
-                            Request.read(
-                                    message.type(),
-                                    body.readableBytes(),
-                                    ByteBufUtil.getBytes(body),
-                                    Classifier.Syntax.STANDARD);
-                    };
+            Object unused = switch (message.type()) {
+                case 'p' ->
+                    assertThat(challenge.onAnswer(body, Unpooled.buffer())).isNotEqualTo(Challenge.Verdict.ACCEPTED);
+                case 'N' -> ErrorResponse.read(body);
+                case 'T' -> BackendMessages.readDataRow(body);
+                case 'Z' -> TransactionStatus.read(body);
+                case 'y' -> LeaderReport.read(body);
+                default ->
+                    Request.read(
+                            message.type(),
+                            body.readableBytes(),
+                            ByteBufUtil.getBytes(body),
+                            Classifier.Syntax.STANDARD);
+            };
         }
     }
 

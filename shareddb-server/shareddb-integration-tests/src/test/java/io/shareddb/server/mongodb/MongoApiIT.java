@@ -91,11 +91,14 @@ class MongoApiIT {
     void auditLogDoesNotReportABackgroundOperationAsDone() throws Exception {
         ReplicaSet.run(follower, "backup", "create", "--wait");
 
-        JsonNode entry = Poll.value(() -> "the audit entry", TIMEOUT, () -> ok(api.get("/v1/audit"))
-                .path("items")
-                .valueStream()
-                .filter(item -> item.path("request").asText().equals("POST /v1/backups"))
-                .findFirst());
+        JsonNode entry = Poll.value(
+                () -> "the audit entry",
+                TIMEOUT,
+                () -> ok(api.get("/v1/audit"))
+                        .path("items")
+                        .valueStream()
+                        .filter(item -> item.path("request").asText().equals("POST /v1/backups"))
+                        .findFirst());
         assertThat(entry.path("result").asText()).isEqualTo("started");
     }
 
@@ -128,10 +131,13 @@ class MongoApiIT {
         assertThat(api.get("/v1/nodes/node1").text()).contains("MongoDB", "cacheSizeBytes");
         assertThat(ok(api.get("/v1/events")).path("items")).isNotEmpty();
         for (String metric : List.of("uptime", "statements", "sent", "buffer_pool_requests", "fsyncs")) {
-            Poll.until(metric + " is positive", TIMEOUT, () -> follower.send("GET", "/metrics", "")
-                    .body()
-                    .lines()
-                    .anyMatch(line -> line.matches("shareddb_engine_" + metric + "\\S* [1-9].*")));
+            Poll.until(
+                    metric + " is positive",
+                    TIMEOUT,
+                    () -> follower.send("GET", "/metrics", "")
+                            .body()
+                            .lines()
+                            .anyMatch(line -> line.matches("shareddb_engine_" + metric + "\\S* [1-9].*")));
         }
     }
 
@@ -180,13 +186,16 @@ class MongoApiIT {
     }
 
     private String awaitSession(String program, String state) {
-        return Poll.value(() -> program + " is " + state, TIMEOUT, () -> ok(api.get("/v1/sessions"))
-                .path("items")
-                .valueStream()
-                .filter(item -> item.path("program").asText().equals(program)
-                        && item.path("state").asText().equals(state))
-                .map(item -> "/v1/sessions/" + item.path("id").asText())
-                .findFirst());
+        return Poll.value(
+                () -> program + " is " + state,
+                TIMEOUT,
+                () -> ok(api.get("/v1/sessions"))
+                        .path("items")
+                        .valueStream()
+                        .filter(item -> item.path("program").asText().equals(program)
+                                && item.path("state").asText().equals(state))
+                        .map(item -> "/v1/sessions/" + item.path("id").asText())
+                        .findFirst());
     }
 
     @Test

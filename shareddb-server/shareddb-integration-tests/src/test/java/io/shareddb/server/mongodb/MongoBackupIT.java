@@ -144,13 +144,15 @@ class MongoBackupIT {
 
             api.run("/v1/restore", request);
 
-            List<ThrowingCallable> reads =
-                    List.of(unfiltered::next, filtered::next, ofDatabase::next, dropped::next, () -> replaced.watch()
-                            .resumeAfter(token)
-                            .cursor()
-                            .next());
-            assertThat(reads).allSatisfy(read -> assertThatThrownBy(read)
-                    .hasMessageContainingAll("ChangeStreamHistoryLost", "a restore has replaced or dropped"));
+            List<ThrowingCallable> reads = List.of(
+                    unfiltered::next,
+                    filtered::next,
+                    ofDatabase::next,
+                    dropped::next,
+                    () -> replaced.watch().resumeAfter(token).cursor().next());
+            assertThat(reads)
+                    .allSatisfy(read -> assertThatThrownBy(read)
+                            .hasMessageContainingAll("ChangeStreamHistoryLost", "a restore has replaced or dropped"));
             assertThat(database.listCollectionNames()).containsExactlyInAnyOrder("replaced", "spared");
             database.getCollection("spared").renameCollection(new MongoNamespace(name, "renamed"));
             assertThat(List.of(spared.next(), spared.next()))
@@ -191,9 +193,11 @@ class MongoBackupIT {
                 control: {version: 1, min: {t: {$date: 0}, v: 1}, max: {t: {$date: 0}, v: 'a'}}, \
                 data: {t: {'0': {$date: 0}, '1': {$date: 0}}, v: {'0': 1, '1': 'a'}}}]}""");
 
-        inBranch(api, branch -> assertThat(
-                        branch.getDatabase(name).getCollection("mixed").countDocuments())
-                .isEqualTo(2));
+        inBranch(
+                api,
+                branch -> assertThat(
+                                branch.getDatabase(name).getCollection("mixed").countDocuments())
+                        .isEqualTo(2));
     }
 
     @Test
@@ -374,9 +378,11 @@ class MongoBackupIT {
             assertThat(singleApi.api().get("/v1/backups").json().at("/coverage/fromSeq"))
                     .isEqualTo(backup.path("seq"));
             written.insertOne(new Document());
-            inBranch(singleApi, branch -> assertThat(
-                            branch.getDatabase(name).getCollection("c").countDocuments())
-                    .isEqualTo(written.countDocuments()));
+            inBranch(
+                    singleApi,
+                    branch -> assertThat(
+                                    branch.getDatabase(name).getCollection("c").countDocuments())
+                            .isEqualTo(written.countDocuments()));
         }
     }
 

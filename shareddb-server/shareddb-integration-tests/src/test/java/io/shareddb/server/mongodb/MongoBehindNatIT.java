@@ -140,10 +140,12 @@ class MongoBehindNatIT {
     /** Works under load, unlike {@link TestCluster#switchover}, which waits until all nodes are in sync. */
     private void switchOverTo(TestNode successor) throws IOException {
         String request = "{\"to\":\"" + successor.name() + "\"}";
-        Poll.until("the switchover is allowed", TIMEOUT, () -> entry.send(
-                        "POST", "/v1/cluster/switchover?dryRun=true", request)
-                .body()
-                .contains("\"allowed\":true"));
+        Poll.until(
+                "the switchover is allowed",
+                TIMEOUT,
+                () -> entry.send("POST", "/v1/cluster/switchover?dryRun=true", request)
+                        .body()
+                        .contains("\"allowed\":true"));
         String response = entry.send("POST", "/v1/cluster/switchover", request).body();
         Poll.until(successor + " leads; " + response, TIMEOUT, successor::isLeader);
     }

@@ -257,7 +257,9 @@ class MongoProxyIT {
             entry.send("POST", "/v1/cluster/switchover", "{}");
 
             Poll.until(
-                    "the refusal names the session", ReplicaSet.TIMEOUT, () -> entry.send("GET", "/v1/operations", "")
+                    "the refusal names the session",
+                    ReplicaSet.TIMEOUT,
+                    () -> entry.send("GET", "/v1/operations", "")
                             .body()
                             .matches("(?s).*a session of root from \\S+ has had an open transaction.*"));
             session.commitTransaction();

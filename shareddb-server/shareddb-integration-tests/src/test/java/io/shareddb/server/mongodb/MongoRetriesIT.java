@@ -69,8 +69,10 @@ class MongoRetriesIT {
     void concurrentChangesOfOneSecretGetDistinctVersions() throws Exception {
         List<Callable<String>> changes = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
-            changes.addAll(Collections.nCopies(2, () -> node.send("PUT", "/v1/secrets/raced", "{\"value\":\"x\"}")
-                    .body()));
+            changes.addAll(Collections.nCopies(
+                    2,
+                    () -> node.send("PUT", "/v1/secrets/raced", "{\"value\":\"x\"}")
+                            .body()));
         }
         ExecutorService threads = Executors.newCachedThreadPool();
         threads.invokeAll(changes);
@@ -83,14 +85,18 @@ class MongoRetriesIT {
     /** Does not wait until the followers have caught up, which never happens under load. */
     private void switchOver() throws IOException {
         TestNode former = cluster.leader();
-        Poll.until("a switchover is allowed", TIMEOUT, () -> former.send(
-                        "POST", "/v1/cluster/switchover?dryRun=true", "{}")
-                .body()
-                .contains("\"allowed\":true"));
+        Poll.until(
+                "a switchover is allowed",
+                TIMEOUT,
+                () -> former.send("POST", "/v1/cluster/switchover?dryRun=true", "{}")
+                        .body()
+                        .contains("\"allowed\":true"));
         String response = former.send("POST", "/v1/cluster/switchover", "{\"force\":true}")
                 .body();
-        Poll.until("another node leads; " + response, TIMEOUT, () -> !cluster.leader()
-                .equals(former));
+        Poll.until(
+                "another node leads; " + response,
+                TIMEOUT,
+                () -> !cluster.leader().equals(former));
     }
 
     private void awaitProgress() throws InterruptedException {

@@ -266,15 +266,17 @@ class MongoTopologyIT {
             ReplicaSet.notes(client).insertOne(idle, new Document());
 
             ReplicaSet.run(node, "backup", "create");
-            Poll.until("the backup waits", ReplicaSet.TIMEOUT, () -> node.send("GET", "/v1/operations", "")
-                    .body()
-                    .contains("long transactions"));
+            Poll.until(
+                    "the backup waits",
+                    ReplicaSet.TIMEOUT,
+                    () -> node.send("GET", "/v1/operations", "").body().contains("long transactions"));
             ReplicaSet.notes(client).insertOne(new Document());
             idle.commitTransaction();
 
-            Poll.until("the backup exists", ReplicaSet.TIMEOUT, () -> node.send("GET", "/v1/events", "")
-                    .body()
-                    .contains("was created"));
+            Poll.until(
+                    "the backup exists",
+                    ReplicaSet.TIMEOUT,
+                    () -> node.send("GET", "/v1/events", "").body().contains("was created"));
         }
     }
 

@@ -110,8 +110,10 @@ class MongoUpgradeIT {
     private static void expectRefusal(TestNode node, String program, String text) throws IOException {
         node.stop();
         node.set(Setting.ENGINE_BINARY, Mongo.path(program)).start();
-        Poll.until(() -> node + " reports: " + text + ", not: " + node.reason(), ReplicaSet.TIMEOUT, () -> node.reason()
-                .contains(text));
+        Poll.until(
+                () -> node + " reports: " + text + ", not: " + node.reason(),
+                ReplicaSet.TIMEOUT,
+                () -> node.reason().contains(text));
     }
 
     private static void awaitStatus(TestCluster cluster, String text) {

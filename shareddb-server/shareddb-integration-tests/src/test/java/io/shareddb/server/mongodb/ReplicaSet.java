@@ -51,8 +51,9 @@ record ReplicaSet(TestCluster cluster) {
 
     void awaitVotes(Integer... expected) {
         Poll.until(
-                () -> "the votes are " + List.of(expected) + cluster.describe(), TIMEOUT, () -> votes(cluster.leader())
-                        .equals(List.of(expected)));
+                () -> "the votes are " + List.of(expected) + cluster.describe(),
+                TIMEOUT,
+                () -> votes(cluster.leader()).equals(List.of(expected)));
     }
 
     /** Runs a command of the launcher, which must succeed. */

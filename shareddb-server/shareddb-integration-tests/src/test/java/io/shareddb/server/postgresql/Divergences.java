@@ -62,9 +62,10 @@ final class Divergences {
                 Connection engine = leader.connectSuperuser(notes.database())) {
             Processes.suspend(leader.operatorPid());
             Future<Integer> tail = notes.addUnacknowledged(leader, engine, "tail");
-            TestNode successor = Poll.value(() -> "a follower leads", Notes.TIMEOUT, () -> followers.stream()
-                    .filter(TestNode::isLeader)
-                    .findFirst());
+            TestNode successor = Poll.value(
+                    () -> "a follower leads",
+                    Notes.TIMEOUT,
+                    () -> followers.stream().filter(TestNode::isLeader).findFirst());
             notes.add(successor, "after");
 
             revival.revive(leader);

@@ -53,8 +53,10 @@ record Notes(TestCluster cluster, String database) {
         String waiting = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query LIKE 'INSERT%notes%'";
         try (Connection monitor = leader.connectSuperuser(database);
                 Statement statement = monitor.createStatement()) {
-            Poll.until("the commit waits for the quorum", TIMEOUT, () -> !Engines.column(statement, waiting)
-                    .isEmpty());
+            Poll.until(
+                    "the commit waits for the quorum",
+                    TIMEOUT,
+                    () -> !Engines.column(statement, waiting).isEmpty());
         }
         return insert;
     }

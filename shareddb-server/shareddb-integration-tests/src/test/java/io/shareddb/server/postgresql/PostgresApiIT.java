@@ -247,9 +247,10 @@ class PostgresApiIT {
         assertThat(ok(api.get("/v1/secrets/mail")).path("value").asText()).isEqualTo("two");
         ok(query("CREATE TABLE t (id int)", "'write': true"));
         execute("DROP TABLE t"); // The table belongs to DB_USER.
-        Poll.until("the audit entry", Duration.ofSeconds(30), () -> api.get("/v1/audit")
-                .text()
-                .contains("mail"));
+        Poll.until(
+                "the audit entry",
+                Duration.ofSeconds(30),
+                () -> api.get("/v1/audit").text().contains("mail"));
     }
 
     @Test

@@ -52,9 +52,10 @@ class PostgresHostileClientsIT {
                 attacker.close();
             }
             String large = "SELECT 1 -- " + "x".repeat(9 << 20);
-            Poll.until("the budgets are free", Duration.ofSeconds(30), () -> client.parse("large", large)
-                    .sync()
-                    .contains("1"));
+            Poll.until(
+                    "the budgets are free",
+                    Duration.ofSeconds(30),
+                    () -> client.parse("large", large).sync().contains("1"));
         }
         assertThat(node.operatorPid()).isEqualTo(operatorPid);
     }

@@ -66,9 +66,10 @@ class PostgresLeadershipIT {
 
             assertThat(Notes.read(engine)).containsExactly("before");
             assertThat(Notes.read(reader)).containsExactly("before");
-            assertThatThrownBy(insert::get).cause().isInstanceOfSatisfying(SQLException.class, e -> assertThat(
-                            e.getSQLState())
-                    .isEqualTo("08007"));
+            assertThatThrownBy(insert::get)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("08007"));
         } finally {
             followers.forEach(Processes::resume);
         }
@@ -119,8 +120,10 @@ class PostgresLeadershipIT {
                     var unused = notes.addUnacknowledged(leader, writer, "unconfirmed");
                 }
                 exposer.send(exposure);
-                Poll.until("the engine shows the commit", Notes.TIMEOUT, () -> !Notes.read(engine)
-                        .isEmpty());
+                Poll.until(
+                        "the engine shows the commit",
+                        Notes.TIMEOUT,
+                        () -> !Notes.read(engine).isEmpty());
                 reader.send("SELECT note AS held FROM notes");
                 Poll.until("the proxy holds the row", Notes.TIMEOUT, () -> isHeld(leader, reader));
                 assertThat(reader.hasInput()).as("the reader has a response").isFalse();

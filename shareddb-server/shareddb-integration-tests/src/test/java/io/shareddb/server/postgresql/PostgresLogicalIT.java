@@ -143,17 +143,23 @@ class PostgresLogicalIT {
         copy.execute(follower, subscribe + ")");
         assertThat(column(follower, "SELECT subsynccommit FROM pg_subscription"))
                 .containsExactly("on");
-        Poll.until("the table is copied", Notes.TIMEOUT, () -> copy.read(follower, "strong")
-                .equals(List.of("copied")));
+        Poll.until(
+                "the table is copied",
+                Notes.TIMEOUT,
+                () -> copy.read(follower, "strong").equals(List.of("copied")));
         notes.add(follower, "before");
-        Poll.until("the change is applied", Notes.TIMEOUT, () -> copy.read(follower, "strong")
-                .contains("before"));
+        Poll.until(
+                "the change is applied",
+                Notes.TIMEOUT,
+                () -> copy.read(follower, "strong").contains("before"));
         leader.kill();
         notes.add(follower, "after");
         leader.start();
 
-        Poll.until("the subscription resumes", Notes.TIMEOUT, () -> copy.read(follower, "strong")
-                .contains("after"));
+        Poll.until(
+                "the subscription resumes",
+                Notes.TIMEOUT,
+                () -> copy.read(follower, "strong").contains("after"));
         copy.assertEverywhere("copied", "before", "after");
         copy.execute(follower, "DROP SUBSCRIPTION s");
     }
@@ -187,8 +193,10 @@ class PostgresLogicalIT {
                 Sql.execute(engine, "SELECT pg_current_xact_id()", "SELECT pg_switch_wal()");
             }
             // The bound also applies to the capture's slot, which a checkpoint would invalidate if it lagged too far.
-            Poll.until("the capture has caught up", Notes.TIMEOUT, () -> Sql.column(engine, LAGGING)
-                    .isEmpty());
+            Poll.until(
+                    "the capture has caught up",
+                    Notes.TIMEOUT,
+                    () -> Sql.column(engine, LAGGING).isEmpty());
             Sql.execute(engine, "CHECKPOINT");
         }
     }

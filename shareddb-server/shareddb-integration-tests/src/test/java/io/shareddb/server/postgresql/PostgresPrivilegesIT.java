@@ -224,8 +224,10 @@ class PostgresPrivilegesIT {
                         () -> admin.query("{'database': '" + database + "', 'sql': 'DELETE FROM t', 'write': true}")));
             }
             String waiting = "SELECT count(*) FROM pg_locks WHERE relation = 't'::regclass AND NOT granted";
-            Poll.until("all sessions wait", Duration.ofSeconds(20), () -> Sql.value(holder, waiting)
-                    .equals("10"));
+            Poll.until(
+                    "all sessions wait",
+                    Duration.ofSeconds(20),
+                    () -> Sql.value(holder, waiting).equals("10"));
 
             ok(login(database + "_late", "x").get("/v1/login"));
         } finally {

@@ -92,8 +92,10 @@ class PostgresReadOnlySessionIT {
                 WireClient writer = WireClient.open(cluster.leader(), database)) {
             suspendDuringCommit(engine, writer, "INSERT INTO t VALUES (1)");
             try {
-                Poll.until("the standby shows the commit", TIMEOUT, () -> reader.query("SELECT count(*) FROM t")
-                        .contains("[1]"));
+                Poll.until(
+                        "the standby shows the commit",
+                        TIMEOUT,
+                        () -> reader.query("SELECT count(*) FROM t").contains("[1]"));
                 String proof = "SELECT pid FROM pg_stat_activity WHERE query = '" + CommitVisibility.SNAPSHOT_QUERY
                         + "' AND query_start > '" + Sql.value(engine, "SELECT now()::text") + "'";
                 otherNode.send("SELECT count(*) FROM t");
@@ -124,8 +126,10 @@ class PostgresReadOnlySessionIT {
         Processes.suspend(sender);
         try {
             writer.send(sql);
-            Poll.until("the commit waits for the quorum", TIMEOUT, () -> !Sql.column(engine, waiting)
-                    .isEmpty());
+            Poll.until(
+                    "the commit waits for the quorum",
+                    TIMEOUT,
+                    () -> !Sql.column(engine, waiting).isEmpty());
             Processes.suspend(writer.processId());
         } finally {
             Processes.resume(sender);
@@ -254,8 +258,10 @@ class PostgresReadOnlySessionIT {
         try (WireClient paused = WireClient.openReadOnly(follower, database)) {
             paused.send("SELECT repeat('x', 1000) FROM t, generate_series(1, 200000)");
             String waiting = "SELECT wait_event FROM pg_stat_activity WHERE pid = " + paused.processId();
-            Poll.until("the engine waits for the client", TIMEOUT, () -> reader.query(waiting)
-                    .contains("[ClientWrite]"));
+            Poll.until(
+                    "the engine waits for the client",
+                    TIMEOUT,
+                    () -> reader.query(waiting).contains("[ClientWrite]"));
 
             sameNode.succeed("ALTER TABLE t ADD added int DEFAULT 7");
 

@@ -71,8 +71,10 @@ class PostgresSessionFailoverIT {
         WireClient notifier = open(cluster.leader());
         String listeners = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle'"
                 + " AND query ~ 'LISTEN|client_min_messages'";
-        Poll.until("the idle sessions reconnect", TIMEOUT, () -> notifier.query(listeners)
-                .contains("[3]"));
+        Poll.until(
+                "the idle sessions reconnect",
+                TIMEOUT,
+                () -> notifier.query(listeners).contains("[3]"));
         for (WireClient client : sessions) {
             assertThat(client.run("add").sync()).containsExactly("2", "[7]", "INSERT 0 1", "ready I");
         }
@@ -135,9 +137,12 @@ class PostgresSessionFailoverIT {
         TestNode leader = cluster.leader();
         leader.send("POST", "/v1/cluster/switchover", "{}");
 
-        Poll.until("the refusal names port " + port, TIMEOUT, () -> leader.send("GET", "/v1/operations", "")
-                .body()
-                .contains(":" + port + " has had an open transaction"));
+        Poll.until(
+                "the refusal names port " + port,
+                TIMEOUT,
+                () -> leader.send("GET", "/v1/operations", "")
+                        .body()
+                        .contains(":" + port + " has had an open transaction"));
     }
 
     @Test

@@ -137,9 +137,10 @@ final class PostgresSessionFamily implements SessionFamily {
         try (Connection engine = node.connectEngine("postgres");
                 Statement statement = engine.createStatement()) {
             String terminate = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '" + USER + "'";
-            Poll.until("the sessions have ended", Duration.ofMinutes(1), () -> !statement
-                    .executeQuery(terminate)
-                    .next());
+            Poll.until(
+                    "the sessions have ended",
+                    Duration.ofMinutes(1),
+                    () -> !statement.executeQuery(terminate).next());
         }
     }
 

@@ -88,8 +88,10 @@ class PostgresTopologyIT {
                 + " WHERE timeline_id = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int";
         try (Connection connection = leader.connectSuperuser(DATABASE);
                 Statement statement = connection.createStatement()) {
-            Poll.until("the first checkpoint has finished", Notes.TIMEOUT, () -> !Engines.column(statement, query)
-                    .isEmpty());
+            Poll.until(
+                    "the first checkpoint has finished",
+                    Notes.TIMEOUT,
+                    () -> !Engines.column(statement, query).isEmpty());
         }
     }
 

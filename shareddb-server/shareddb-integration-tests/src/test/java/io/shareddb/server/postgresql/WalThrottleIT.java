@@ -171,8 +171,10 @@ class WalThrottleIT {
         }
 
         void awaitResumed() {
-            Poll.until("the writing process runs again", RESUME_TIMEOUT, () -> stat(backend, STATE)
-                    .matches("[RSD]"));
+            Poll.until(
+                    "the writing process runs again",
+                    RESUME_TIMEOUT,
+                    () -> stat(backend, STATE).matches("[RSD]"));
         }
 
         @Override

@@ -156,8 +156,9 @@ class EngineAccountsIT {
 
     /** Returns the error number and message of a failed login. */
     private static String loginError(int port, Credentials account, String options) {
-        SQLException refused = catchThrowableOfType(SQLException.class, () -> TestProxy.connect(port, account, options)
-                .close());
+        SQLException refused = catchThrowableOfType(
+                SQLException.class,
+                () -> TestProxy.connect(port, account, options).close());
         return refused.getErrorCode() + " " + refused.getMessage();
     }
 

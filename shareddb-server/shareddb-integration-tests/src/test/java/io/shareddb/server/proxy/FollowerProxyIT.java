@@ -298,8 +298,9 @@ class FollowerProxyIT {
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                         .as("the leader's connection has no default database")
-                        .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                                .isEqualTo(1046));
+                        .isInstanceOfSatisfying(
+                                SQLException.class,
+                                e -> assertThat(e.getErrorCode()).isEqualTo(1046));
                 assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
                         .isEqualTo("gone");
             }
@@ -530,8 +531,9 @@ class FollowerProxyIT {
             busy.setAutoCommit(false);
             busyStatement.executeUpdate("INSERT INTO t (a) VALUES ('busy')");
             leader.proxy.close();
-            assertThatThrownBy(busy::commit).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
-                    .isEqualTo("40001"));
+            assertThatThrownBy(busy::commit)
+                    .isInstanceOfSatisfying(
+                            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("40001"));
             // The follower becomes the leader.
             follower.cluster.becomeLeader(2);
             idleStatement.executeUpdate("INSERT INTO t (a) VALUES ('idle')");
@@ -641,8 +643,9 @@ class FollowerProxyIT {
             leader.cluster.history.hasQuorum = false;
             assertThatThrownBy(() -> servingEngine(connection)).hasMessageContaining("no leader");
             assertThatThrownBy(() -> statement.execute("SET shareddb_consistency = 'best'"))
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(1231));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(1231));
         } finally {
             followerEngine.resetAppliedPosition();
         }
@@ -747,8 +750,9 @@ class FollowerProxyIT {
             statement.execute("DROP DATABASE dropped");
             assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("null");
             assertThatThrownBy(() -> ProxyEngine.queryValue(connection, "SHOW TABLES"))
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(1046));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(1046));
         } finally {
             followerEngine.execute("SET sql_log_bin = 0", "DROP DATABASE dropped");
         }
@@ -1333,8 +1337,9 @@ class FollowerProxyIT {
                 leader.cluster.becomeLeader(++epoch);
 
                 assertThatThrownBy(() -> statement.execute("COMMIT"))
-                        .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                                .isEqualTo(1213));
+                        .isInstanceOfSatisfying(
+                                SQLException.class,
+                                e -> assertThat(e.getErrorCode()).isEqualTo(1213));
             }
         }
     }

@@ -258,8 +258,9 @@ class IdleSessionsIT {
                 assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
                         .isEqualTo("test");
                 assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (name) VALUES (LAST_INSERT_ID())"))
-                        .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
-                                .isEqualTo("08S01"));
+                        .isInstanceOfSatisfying(
+                                SQLException.class,
+                                e -> assertThat(e.getSQLState()).isEqualTo("08S01"));
                 writerStatement.executeUpdate("INSERT INTO t (name) VALUES ('y')");
                 assertThat(ProxyEngine.queryValue(writer, "SELECT LAST_INSERT_ID()"))
                         .isEqualTo(engine.queryValue("SELECT MAX(id) FROM test.t"));

@@ -151,13 +151,15 @@ class LeaderProxyIT {
             proxy.cluster.refuseWrites(Optional.of("the disk of db1 is nearly full"));
             for (String sql : List.of("INSERT INTO t (a) VALUES ('z')", "CREATE TABLE u (a INT)", "CALL p()")) {
                 assertThatThrownBy(() -> statement.execute(sql))
-                        .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                                .isEqualTo(1021))
+                        .isInstanceOfSatisfying(
+                                SQLException.class,
+                                e -> assertThat(e.getErrorCode()).isEqualTo(1021))
                         .hasMessageContaining("the disk of db1 is nearly full");
             }
             assertThatThrownBy(insert::executeUpdate)
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(1021));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(1021));
             assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
                     .isEqualTo("2");
             connection.commit();

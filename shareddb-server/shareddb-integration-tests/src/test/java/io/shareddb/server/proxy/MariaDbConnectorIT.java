@@ -212,8 +212,9 @@ class MariaDbConnectorIT {
                 try (var invalid = connection.prepareStatement("SELECT name FROM no_such_table WHERE name <> ?")) {
                     invalid.setString(1, "");
                     assertThatThrownBy(invalid::executeQuery)
-                            .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                                    .isEqualTo(1146));
+                            .isInstanceOfSatisfying(
+                                    SQLException.class,
+                                    e -> assertThat(e.getErrorCode()).isEqualTo(1146));
                 }
                 try (ResultSet result = first.executeQuery()) {
                     assertThat(result.next()).isTrue();

@@ -181,9 +181,11 @@ final class MySqlSessions implements SessionFamily {
                     assertThat(e.getMessage()).contains("Unknown thread");
                 }
             }
-            Poll.until("the connections have ended", Duration.ofMinutes(1), () -> ProxyEngine.queryValue(
-                            engine, sessions + " AND id IN (" + ids + ")")
-                    .equals("null"));
+            Poll.until(
+                    "the connections have ended",
+                    Duration.ofMinutes(1),
+                    () -> ProxyEngine.queryValue(engine, sessions + " AND id IN (" + ids + ")")
+                            .equals("null"));
         }
     }
 

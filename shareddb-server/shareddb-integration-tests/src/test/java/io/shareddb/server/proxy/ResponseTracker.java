@@ -106,14 +106,13 @@ final class ResponseTracker {
      * @return whether the packet was consumed
      */
     private boolean consumeWithoutBody(int length, int firstByte) {
-        boolean consumed =
-                switch (expected) {
-                    case ROWS -> !isEnd(length, firstByte);
-                    case DEFINITIONS -> length > 0 && firstByte != ErrPacket.HEADER;
-                    case FIELDS -> length > 0 && firstByte != ErrPacket.HEADER && !isEnd(length, firstByte);
-                    case EVENTS -> length > 0 && firstByte == OkPacket.HEADER;
-                    default -> false;
-                };
+        boolean consumed = switch (expected) {
+            case ROWS -> !isEnd(length, firstByte);
+            case DEFINITIONS -> length > 0 && firstByte != ErrPacket.HEADER;
+            case FIELDS -> length > 0 && firstByte != ErrPacket.HEADER && !isEnd(length, firstByte);
+            case EVENTS -> length > 0 && firstByte == OkPacket.HEADER;
+            default -> false;
+        };
         if (consumed) {
             part = switch (expected) {
                 case ROWS -> ResponsePart.ROW;

@@ -117,8 +117,9 @@ class SplitSessionIT {
         for (TestNode node : cluster.nodes()) {
             assertThatThrownBy(() ->
                             TestProxy.connectTo(node.clientPort(), "", APP, "").close())
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(1226));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(1226));
         }
         for (Connection session : admitted) {
             assertThat(run(session, "REPLACE INTO t (id) VALUES (1)")).isEmpty();
@@ -164,8 +165,9 @@ class SplitSessionIT {
         for (TestNode node : cluster.nodes()) {
             assertThatThrownBy(() ->
                             TestProxy.connectTo(node.clientPort(), "", APP, "").close())
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(1226));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(1226));
         }
     }
 

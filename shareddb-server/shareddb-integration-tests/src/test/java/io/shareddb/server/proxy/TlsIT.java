@@ -155,8 +155,9 @@ class TlsIT {
             tlsRequired.cluster.engine(nodes.leaderEngine.localEngine());
             tlsRequired.cluster.becomeLeader(1);
             assertThatThrownBy(tlsRequired::connect)
-                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                            .isEqualTo(3159));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(e.getErrorCode()).isEqualTo(3159));
             try (Connection connection = connect(tlsRequired, "?sslMode=REQUIRED")) {
                 assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
             }

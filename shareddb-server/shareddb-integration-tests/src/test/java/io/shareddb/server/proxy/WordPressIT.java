@@ -162,8 +162,10 @@ class WordPressIT {
                 .redirectOutput(output.toFile());
         builder.environment().put("PHP_CLI_SERVER_WORKERS", "3");
         Process php = builder.start();
-        Poll.until("the PHP server responds", Duration.ofSeconds(60), () -> get("/wp-admin/install.php")
-                .contains("WordPress"));
+        Poll.until(
+                "the PHP server responds",
+                Duration.ofSeconds(60),
+                () -> get("/wp-admin/install.php").contains("WordPress"));
         return php;
     }
 

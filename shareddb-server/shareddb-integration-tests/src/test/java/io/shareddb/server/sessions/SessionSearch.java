@@ -156,12 +156,11 @@ public final class SessionSearch implements AutoCloseable {
     }
 
     private void inject(SessionFault fault, TestNode leader, CountDownLatch begun) throws Exception {
-        List<Integer> unreachable =
-                switch (fault) {
-                    case CRASH_WITH_LOST_ANSWERS -> List.of((leader.index() + 1) % 3);
-                    case CRASH_WITH_LOST_COMMITS -> List.of((leader.index() + 1) % 3, (leader.index() + 2) % 3);
-                    default -> List.of();
-                };
+        List<Integer> unreachable = switch (fault) {
+            case CRASH_WITH_LOST_ANSWERS -> List.of((leader.index() + 1) % 3);
+            case CRASH_WITH_LOST_COMMITS -> List.of((leader.index() + 1) % 3, (leader.index() + 2) % 3);
+            default -> List.of();
+        };
         unreachable.forEach(node -> machines.network().cut(leader.index(), node));
         long engine = leader.enginePid();
         begun.countDown();

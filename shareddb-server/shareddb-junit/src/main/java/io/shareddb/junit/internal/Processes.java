@@ -27,8 +27,10 @@ public final class Processes {
         suspendTree(pid);
         List<Long> tree = tree(pid);
         signal("KILL", tree);
-        Poll.until("processes " + tree + " have exited", Duration.ofSeconds(TIMEOUT_SECONDS), () -> tree.stream()
-                .noneMatch(Processes::isAlive));
+        Poll.until(
+                "processes " + tree + " have exited",
+                Duration.ofSeconds(TIMEOUT_SECONDS),
+                () -> tree.stream().noneMatch(Processes::isAlive));
     }
 
     /** Sends SIGSTOP to a process and its descendants. */

@@ -92,11 +92,12 @@ abstract class ChangeCommand extends ApiCommand {
         boolean allowed = response.path("allowed").asBoolean();
         StringBuilder text = new StringBuilder(
                 allowed ? "The change is possible. This dry run changed nothing." : "The change is not possible.");
-        response.path("checks").forEach(check -> text.append(System.lineSeparator())
-                .append("  ")
-                .append(check.path("level").asText())
-                .append(": ")
-                .append(check.path("text").asText()));
+        response.path("checks")
+                .forEach(check -> text.append(System.lineSeparator())
+                        .append("  ")
+                        .append(check.path("level").asText())
+                        .append(": ")
+                        .append(check.path("text").asText()));
         output.printMessage(response, text.toString());
         return allowed ? ExitCodes.OK : ExitCodes.REFUSED;
     }

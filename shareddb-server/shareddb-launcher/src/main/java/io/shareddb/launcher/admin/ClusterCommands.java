@@ -187,12 +187,13 @@ final class ClusterCommands {
             for (JsonNode difference : report.path("differences")) {
                 String table = difference.path("name").asText();
                 for (JsonNode row : difference.path("rows")) {
-                    row.path("versions").forEach(version -> lines.addObject()
-                            .put("table", table)
-                            .put("key", formatPairs(row.path("key")))
-                            .put("node", version.path("node").asText())
-                            .put("count", version.path("count").asLong())
-                            .put("values", formatPairs(version.path("values"))));
+                    row.path("versions")
+                            .forEach(version -> lines.addObject()
+                                    .put("table", table)
+                                    .put("key", formatPairs(row.path("key")))
+                                    .put("node", version.path("node").asText())
+                                    .put("count", version.path("count").asLong())
+                                    .put("values", formatPairs(version.path("values"))));
                 }
                 if (difference.path("moreRows").asBoolean()) {
                     lines.addObject().put("table", table).put("key", "(more rows differ)");

@@ -46,12 +46,11 @@ public final class ClusterSummary {
     /** Formats the cluster's health, a table of the nodes, and the reasons for their states. */
     public static String format(JsonNode cluster, Terminal terminal) {
         JsonNode health = cluster.path("health");
-        Colour colour =
-                switch (health.path("level").asText()) {
-                    case "ok" -> Colour.GOOD;
-                    case "warn" -> Colour.WARNING;
-                    default -> Colour.BAD;
-                };
+        Colour colour = switch (health.path("level").asText()) {
+            case "ok" -> Colour.GOOD;
+            case "warn" -> Colour.WARNING;
+            default -> Colour.BAD;
+        };
         StringJoiner lines = new StringJoiner(System.lineSeparator());
         lines.add(cluster.path("name").asText() + ": "
                 + terminal.colourize(colour, health.path("sentence").asText()));

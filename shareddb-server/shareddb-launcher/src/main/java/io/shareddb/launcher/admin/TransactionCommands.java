@@ -324,12 +324,11 @@ final class TransactionCommands {
             @Override
             public boolean onEvent(String name, JsonNode record) {
                 String type = record.path("type").asText();
-                boolean shouldPrint =
-                        switch (type) {
-                            case "position" -> false;
-                            case "schema", "end" -> output.isJson();
-                            default -> ++receivedCount > printedCount;
-                        };
+                boolean shouldPrint = switch (type) {
+                    case "position" -> false;
+                    case "schema", "end" -> output.isJson();
+                    default -> ++receivedCount > printedCount;
+                };
                 if (shouldPrint) {
                     output.printItem(record, COLUMNS);
                 }

@@ -177,16 +177,21 @@ public final class NodeMetrics implements AutoCloseable {
             Double percent = status.copyPercent();
             return percent == null ? 0 : percent / 100;
         });
-        gauge("members", "Nodes in the cluster, including this node", "", sample -> sample.nodes()
-                .size());
+        gauge(
+                "members",
+                "Nodes in the cluster, including this node",
+                "",
+                sample -> sample.nodes().size());
         gauge(
                 "members.reachable",
                 "Nodes that this node can reach, including itself",
                 "",
                 sample -> sample.nodes().stream().filter(NodeView::reachable).count());
-        gauge("voters", "Voters in the cluster", "", sample -> sample.cluster()
-                .quorum()
-                .voters());
+        gauge(
+                "voters",
+                "Voters in the cluster",
+                "",
+                sample -> sample.cluster().quorum().voters());
         gauge(
                 "voters.alive",
                 "Voters that work and, if there is a leader, are in sync with it",
@@ -261,10 +266,11 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     private void archiveGauge(String name, String help, String unit, ToDoubleFunction<ArchiveStatus> value) {
-        gauge("archive." + name, help, unit, sample -> sources.archive()
-                .get()
-                .map(value::applyAsDouble)
-                .orElse(0.0));
+        gauge(
+                "archive." + name,
+                help,
+                unit,
+                sample -> sources.archive().get().map(value::applyAsDouble).orElse(0.0));
     }
 
     private static double epochSeconds(@Nullable String time) {
@@ -310,13 +316,19 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     private void registerProxyMetrics() {
-        gauge("proxy.sessions", "Open client sessions", "", sample -> sources.sessions()
-                .get());
+        gauge(
+                "proxy.sessions",
+                "Open client sessions",
+                "",
+                sample -> sources.sessions().get());
         for (ProxyCounter counter : ProxyCounter.values()) {
             counter.metricName()
-                    .ifPresent(
-                            name -> counter("proxy." + name, counter.help(), "", Tags.empty(), sample -> sources.proxy()
-                                    .count(counter)));
+                    .ifPresent(name -> counter(
+                            "proxy." + name,
+                            counter.help(),
+                            "",
+                            Tags.empty(),
+                            sample -> sources.proxy().count(counter)));
         }
         FailoverStatistics failovers = sources.proxy().failovers();
         counter(

@@ -50,13 +50,12 @@ public record NodeLayout(Path directory) {
             Path folder = directory.resolve(name);
             // An administrator may have moved the files to another disk. Only this node's own files may be replaced
             // later.
-            boolean ownsFiles =
-                    switch (name) {
-                        case "data" -> holds(folder, "ibdata1|PG_VERSION|WiredTiger");
-                        case "log" -> holds(folder, LOG_FILES);
-                        case "history" -> holds(folder, "\\d+\\.index|origins");
-                        default -> false;
-                    };
+            boolean ownsFiles = switch (name) {
+                case "data" -> holds(folder, "ibdata1|PG_VERSION|WiredTiger");
+                case "log" -> holds(folder, LOG_FILES);
+                case "history" -> holds(folder, "\\d+\\.index|origins");
+                default -> false;
+            };
             if (ownsFiles && Files.notExists(identity()) && Volumes.isVolume(folder)) {
                 throw new IOException(
                         folder + " is a mount point or a link with another server's files (expected: empty)");

@@ -116,9 +116,10 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
          * @throws ProblemException if the engine family has no history
          */
         Optional<NodeHistory> nodeHistory() {
-            return member.get().map(joined -> joined.nodeHistory()
-                    .orElseThrow(() -> new ProblemException(
-                            Problem.notSupported("the transaction history, with undo and the change stream,"))));
+            return member.get()
+                    .map(joined -> joined.nodeHistory()
+                            .orElseThrow(() -> new ProblemException(Problem.notSupported(
+                                    "the transaction history, with undo and the change stream,"))));
         }
 
         Optional<StatusReader> engineStatus() {
@@ -189,10 +190,10 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 new EngineEndpoints(provider, SettingSources.defaultText(Setting.DB_USER, provider), sqlConnections));
         features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));
-        features.add(
-                new ChangeEndpoints(node::history, () -> node.nodeHistory().map(NodeHistory::decoder), () -> node.view()
-                        .readRefusalDuration()
-                        .isPresent()));
+        features.add(new ChangeEndpoints(
+                node::history,
+                () -> node.nodeHistory().map(NodeHistory::decoder),
+                () -> node.view().readRefusalDuration().isPresent()));
         features.add(activity.sessionEndpoints());
         features.add(activity.statementEndpoints());
         features.add(new FluxEndpoints(service, new RetainedTransactions(node.member()), access.endpoints()));

@@ -95,9 +95,11 @@ public final class Operations {
         NodeId node = target.get().id();
         RemoveRequest requestById = new RemoveRequest(node.value(), request.force());
         return node.equals(localMember.id())
-                ? member.role().transferLeadership(Optional.empty(), false).thenCompose(leader -> member.member(leader)
-                        .map(newLeader -> peers.remove(newLeader.clusterAddress(), requestById))
-                        .orElseGet(() -> failWith("the new leader's address is unknown: " + leader)))
+                ? member.role()
+                        .transferLeadership(Optional.empty(), false)
+                        .thenCompose(leader -> member.member(leader)
+                                .map(newLeader -> peers.remove(newLeader.clusterAddress(), requestById))
+                                .orElseGet(() -> failWith("the new leader's address is unknown: " + leader)))
                 : member.role()
                         .prepareRemoval()
                         .thenCompose(synced -> member.membershipManager().remove(node, request.force()))

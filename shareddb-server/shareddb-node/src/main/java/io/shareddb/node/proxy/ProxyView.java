@@ -148,8 +148,9 @@ public final class ProxyView implements ProxyHost {
     }
 
     private Optional<Member> remoteLeader() {
-        return role().leader().filter(leader -> !leader.equals(localId)).flatMap(leader -> member.get()
-                .flatMap(joined -> joined.member(leader)));
+        return role().leader()
+                .filter(leader -> !leader.equals(localId))
+                .flatMap(leader -> member.get().flatMap(joined -> joined.member(leader)));
     }
 
     @Override
@@ -274,11 +275,14 @@ public final class ProxyView implements ProxyHost {
     /** Takes the family from the transaction history and the version from one of the peers. */
     @Override
     public Optional<RemoteServer> remoteServer() {
-        return member.get().filter(joined -> joined.engine().isEmpty()).flatMap(witness -> witness.peers().stream()
-                .flatMap(peer -> Optional.ofNullable(peer.lastKnown()).stream())
-                .flatMap(status -> Optional.ofNullable(status.engine()).stream())
-                .findFirst()
-                .map(engine -> new RemoteServer(witness.history().committed().family(), engine.version())));
+        return member.get()
+                .filter(joined -> joined.engine().isEmpty())
+                .flatMap(witness -> witness.peers().stream()
+                        .flatMap(peer -> Optional.ofNullable(peer.lastKnown()).stream())
+                        .flatMap(status -> Optional.ofNullable(status.engine()).stream())
+                        .findFirst()
+                        .map(engine ->
+                                new RemoteServer(witness.history().committed().family(), engine.version())));
     }
 
     @Override

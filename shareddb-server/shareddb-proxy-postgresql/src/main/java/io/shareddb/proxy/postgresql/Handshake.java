@@ -166,8 +166,10 @@ final class Handshake {
         if (forwarded.isEmpty()) {
             listener.onControlConnection();
         } else if (login.isLookup()) {
-            CompletionStage<Role> role = node.host().history().leaderReadIndex().thenCompose(seq -> node.roles()
-                    .findLocal(forwarded.get()));
+            CompletionStage<Role> role = node.host()
+                    .history()
+                    .leaderReadIndex()
+                    .thenCompose(seq -> node.roles().findLocal(forwarded.get()));
             await(role, LOOKUP_TIMEOUT, found -> {
                 found.orElseThrow(() -> new FatalException(ProxyErrors.NOT_LEADER))
                         .toParameters()

@@ -112,22 +112,21 @@ public final class Admission {
     private synchronized Optional<Refusal> acquire(long id, Slot slot) {
         ProxyConfig.Limits limits = config.get().limits();
         int fromAddress = perAddress.getOrDefault(slot, 0);
-        boolean hasRoom =
-                switch (slot.pool()) {
-                    // Unknown addresses share half of the slots for logins, and each address may use a tenth of them.
-                    case UNKNOWN ->
-                        hasRoomForLogin(limits)
-                                && count(Pool.UNKNOWN) <= limits.maxUnauthenticated() / 2
-                                && fromAddress <= limits.maxUnauthenticated() / 10;
-                    // A tenth more is reserved for addresses with few slots, so one address cannot lock out another.
-                    case UNAUTHENTICATED ->
-                        hasRoomForLogin(limits)
-                                || (10 * fromAddress < unauthenticatedCount()
-                                        && 10L * unauthenticatedCount() < 11L * limits.maxUnauthenticated());
-                    case CLIENT -> count(Pool.CLIENT) < limits.maxConnections();
-                    case PEER -> true;
-                    case API -> count(Pool.API) < API_RESERVE;
-                };
+        boolean hasRoom = switch (slot.pool()) {
+            // Unknown addresses share half of the slots for logins, and each address may use a tenth of them.
+            case UNKNOWN ->
+                hasRoomForLogin(limits)
+                        && count(Pool.UNKNOWN) <= limits.maxUnauthenticated() / 2
+                        && fromAddress <= limits.maxUnauthenticated() / 10;
+            // A tenth more is reserved for addresses with few slots, so one address cannot lock out another.
+            case UNAUTHENTICATED ->
+                hasRoomForLogin(limits)
+                        || (10 * fromAddress < unauthenticatedCount()
+                                && 10L * unauthenticatedCount() < 11L * limits.maxUnauthenticated());
+            case CLIENT -> count(Pool.CLIENT) < limits.maxConnections();
+            case PEER -> true;
+            case API -> count(Pool.API) < API_RESERVE;
+        };
         if (!hasRoom) {
             return refuse(Refusal.TOO_MANY_CONNECTIONS);
         }

@@ -57,8 +57,9 @@ final class NestedTransactions {
                     .max(Comparator.comparingLong(inner -> inner.activity().millis()))
                     .ifPresent(inner -> {
                         held.remove(inner);
-                        inner.session().eventLoop().execute(() -> inner.session()
-                                .admitStatement(true));
+                        inner.session()
+                                .eventLoop()
+                                .execute(() -> inner.session().admitStatement(true));
                     });
         }
     }

@@ -213,9 +213,14 @@ final class ArchiveStore {
     /** Returns the last excerpt that continues {@code first}. A lost leader may have written some after its head. */
     StoredExcerpt lastFrom(int generation, StoredExcerpt first) throws IOException {
         List<StoredExcerpt> next = new ArrayList<>();
-        target.objects().list(folder(generation), first.span().end().text(), entry -> StoredExcerpt.parse(entry.name())
-                .filter(excerpt -> excerpt.span().lastIndex() > first.span().lastIndex())
-                .ifPresent(next::add));
+        target.objects()
+                .list(
+                        folder(generation),
+                        first.span().end().text(),
+                        entry -> StoredExcerpt.parse(entry.name())
+                                .filter(excerpt -> excerpt.span().lastIndex()
+                                        > first.span().lastIndex())
+                                .ifPresent(next::add));
         return next.isEmpty() ? first : lastFrom(generation, next.get(next.size() - 1));
     }
 

@@ -165,10 +165,11 @@ final class Survey {
 
     /** Returns the starting points of a rebuild in the order of {@link #chains}, and then newest first. */
     Stream<Base> bases() {
-        return chains().stream().flatMap(chain -> seeds.stream()
-                .filter(seed ->
-                        chain.firstSeq() <= seed.lastSeq() && chain.marks().containsKey(seed.mark()))
-                .map(seed -> new Base(seed, chain)));
+        return chains().stream()
+                .flatMap(chain -> seeds.stream()
+                        .filter(seed -> chain.firstSeq() <= seed.lastSeq()
+                                && chain.marks().containsKey(seed.mark()))
+                        .map(seed -> new Base(seed, chain)));
     }
 
     /** Returns the first entry that any backup may need, or {@link Long#MAX_VALUE}. */

@@ -243,10 +243,12 @@ final class ArchiveSimulation implements AutoCloseable {
             nodes.forEach(node -> threads.addAll(node.threads));
             Collections.shuffle(threads, random);
             threads.forEach(this::attempt);
-            leader.archive.status().filter(status -> status.problem().isEmpty()).ifPresent(status -> assertThat(
-                            Long.parseLong(status.toSeq()))
-                    .as("the promise of %s", status)
-                    .isGreaterThanOrEqualTo(leader.history.seqAt(now - DELAY.toMillis() - 1)));
+            leader.archive
+                    .status()
+                    .filter(status -> status.problem().isEmpty())
+                    .ifPresent(status -> assertThat(Long.parseLong(status.toSeq()))
+                            .as("the promise of %s", status)
+                            .isGreaterThanOrEqualTo(leader.history.seqAt(now - DELAY.toMillis() - 1)));
         }
     }
 

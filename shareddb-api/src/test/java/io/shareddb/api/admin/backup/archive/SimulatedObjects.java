@@ -85,8 +85,8 @@ final class SimulatedObjects {
 
         @Override
         public void list(String folder, String prefix, Visitor visitor) throws IOException {
-            for (Entry entry : request(
-                    () -> visible.subMap(folder + prefix, folder + prefix + Character.MAX_VALUE).entrySet().stream()
+            for (Entry entry : request(() ->
+                    visible.subMap(folder + prefix, folder + prefix + Character.MAX_VALUE).entrySet().stream()
                             .map(object -> entry(object.getKey().substring(folder.length()), object.getValue()))
                             .distinct()
                             .toList())) {

@@ -150,8 +150,10 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
         Loader loader = new Loader(request.live());
         for (RestoreDiff.Copy copy : diff.copies().values()) {
             if (!copy.equals(staged.get(copy.collection().namespace()))) {
-                loader.load(copy.staging(), copy.collection(), sink -> request.source()
-                        .scan(copy.collection(), request.task(), "Copying", sink));
+                loader.load(
+                        copy.staging(),
+                        copy.collection(),
+                        sink -> request.source().scan(copy.collection(), request.task(), "Copying", sink));
             }
         }
         loader.applyCaps();

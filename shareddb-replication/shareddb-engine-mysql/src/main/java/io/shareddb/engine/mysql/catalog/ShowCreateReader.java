@@ -63,18 +63,17 @@ public final class ShowCreateReader {
         String object = keyword + " " + quotedName;
         Map<String, @Nullable String> row =
                 keyword.equals("TABLE") ? Map.of() : row(session, object).orElseThrow();
-        String sql =
-                switch (keyword) {
-                    case "TABLE" -> readTable(session, quotedName);
-                    case "SEQUENCE" -> read(session, object);
-                    case "VIEW" ->
-                        CharacterSet.named(AdminSession.text(row, "character_set_client")) == CharacterSet.UTF8
-                                ? read(session, object)
-                                : AdminSession.text(row, "create view");
-                    case "TRIGGER" -> AdminSession.text(row, "sql original statement");
-                    case "EVENT" -> readEvent(session, object, row);
-                    default -> AdminSession.text(row, "create " + keyword.toLowerCase(Locale.ROOT));
-                };
+        String sql = switch (keyword) {
+            case "TABLE" -> readTable(session, quotedName);
+            case "SEQUENCE" -> read(session, object);
+            case "VIEW" ->
+                CharacterSet.named(AdminSession.text(row, "character_set_client")) == CharacterSet.UTF8
+                        ? read(session, object)
+                        : AdminSession.text(row, "create view");
+            case "TRIGGER" -> AdminSession.text(row, "sql original statement");
+            case "EVENT" -> readEvent(session, object, row);
+            default -> AdminSession.text(row, "create " + keyword.toLowerCase(Locale.ROOT));
+        };
         return new Definition(
                 sql,
                 AdminSession.text(row, "sql_mode"),

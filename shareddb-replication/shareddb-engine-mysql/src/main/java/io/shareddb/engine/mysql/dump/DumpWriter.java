@@ -189,8 +189,9 @@ public final class DumpWriter implements SnapshotSink {
                                     ? "CREATE ROLE IF NOT EXISTS " + account.quoted()
                                     : Account.checkHash(session.value("SHOW CREATE USER " + account.quoted()))
                                             .replaceFirst("USER", "USER IF NOT EXISTS"));
-                    session.rows("SHOW GRANTS FOR " + account.quoted()).forEach(row -> row.values()
-                            .forEach(grant -> grants.add(Account.checkHash(String.valueOf(grant)))));
+                    session.rows("SHOW GRANTS FOR " + account.quoted())
+                            .forEach(row -> row.values()
+                                    .forEach(grant -> grants.add(Account.checkHash(String.valueOf(grant)))));
                 } catch (EngineException e) { // The account was dropped concurrently, or has an invalid hash.
                     log.warn("omitting an unreadable account from the dump: {}", e.getMessage());
                 }

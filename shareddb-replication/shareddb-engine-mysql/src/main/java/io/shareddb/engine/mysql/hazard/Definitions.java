@@ -100,9 +100,11 @@ final class Definitions implements AutoCloseable {
 
     /** Returns the changes of base tables that the statement itself makes, also through views. */
     Stream<Change> changesOf(Footprint statement) {
-        return closure(statement.changes(), change -> view(change.table())
-                        .flatMap(query -> query.sources().stream())
-                        .map(source -> new Change(source, change.kind(), Set.of())))
+        return closure(
+                        statement.changes(),
+                        change -> view(change.table())
+                                .flatMap(query -> query.sources().stream())
+                                .map(source -> new Change(source, change.kind(), Set.of())))
                 .stream()
                 .flatMap(change -> table(change.table()).filter(TableName::isBaseTable).stream()
                         .map(table ->
@@ -133,8 +135,9 @@ final class Definitions implements AutoCloseable {
     private boolean hasAssignedColumn(Change change) {
         return change.columns().isEmpty()
                 || change.columns().contains(Change.NO_COLUMN)
-                || columnsOf(change.table()).stream().anyMatch(column -> change.columns()
-                        .contains(column.name().toLowerCase(Locale.ROOT)));
+                || columnsOf(change.table()).stream()
+                        .anyMatch(column ->
+                                change.columns().contains(column.name().toLowerCase(Locale.ROOT)));
     }
 
     /** Returns the given statements, and those of all programs that they may run. */

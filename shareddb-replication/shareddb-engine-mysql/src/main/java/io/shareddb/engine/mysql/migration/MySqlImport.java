@@ -182,9 +182,10 @@ public final class MySqlImport implements LiveImport {
             Position position = snapshot.begin(source);
             Schema schema = source.schema(table -> true);
             if (schema.objects().size() != earlier.objects().size()
-                    || !schema.objects().stream().allMatch(object -> earlier.find(object)
-                            .filter(object::hasSameDdl)
-                            .isPresent())) {
+                    || !schema.objects().stream()
+                            .allMatch(object -> earlier.find(object)
+                                    .filter(object::hasSameDdl)
+                                    .isPresent())) {
                 throw new IOException("the source's schema has changed");
             }
             obstacles.checkDefinitions(schema, source.isMariaDb() ? mariaDbPolicy : mySqlPolicy);

@@ -76,8 +76,11 @@ final class AppliedKeys {
     }
 
     boolean isMergeTable(Name table) throws IOException {
-        List<TableName> found = cached(tables, table, catalog -> catalog.table(table.database(), table.name()).stream()
-                .toList());
+        List<TableName> found = cached(
+                tables,
+                table,
+                catalog ->
+                        catalog.table(table.database(), table.name()).stream().toList());
         return found.stream().anyMatch(TableName::isMerge);
     }
 

@@ -95,14 +95,13 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
         if (value instanceof Bytes bytes) {
             return bytes.toByteArray();
         }
-        String text =
-                switch (type) {
-                    case "decimal" -> ((BigDecimal) value).toPlainString();
-                    case "float" -> String.valueOf(((Number) value).doubleValue());
-                    case "enum", "set" -> value instanceof Long number ? Long.toUnsignedString(number) : "0";
-                    case "year" -> value.equals(0L) ? "0000" : value.toString();
-                    default -> value.toString();
-                };
+        String text = switch (type) {
+            case "decimal" -> ((BigDecimal) value).toPlainString();
+            case "float" -> String.valueOf(((Number) value).doubleValue());
+            case "enum", "set" -> value instanceof Long number ? Long.toUnsignedString(number) : "0";
+            case "year" -> value.equals(0L) ? "0000" : value.toString();
+            default -> value.toString();
+        };
         return text.getBytes(StandardCharsets.UTF_8);
     }
 }

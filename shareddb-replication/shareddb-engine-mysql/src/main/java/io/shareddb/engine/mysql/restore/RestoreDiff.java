@@ -135,8 +135,9 @@ final class RestoreDiff {
      */
     List<String> locks() {
         List<SchemaObject> affected = affectedTables();
-        Stream<SchemaObject> sequences = live.objects(Kind.SEQUENCE).stream().filter(sequence -> affected.stream()
-                .anyMatch(table -> table.sql().contains(sequence.quoted())));
+        Stream<SchemaObject> sequences = live.objects(Kind.SEQUENCE).stream()
+                .filter(sequence ->
+                        affected.stream().anyMatch(table -> table.sql().contains(sequence.quoted())));
         return Stream.concat(affected.stream(), sequences)
                 .map(object -> object.quoted() + (isWritten(object) ? " WRITE" : " READ"))
                 .toList();

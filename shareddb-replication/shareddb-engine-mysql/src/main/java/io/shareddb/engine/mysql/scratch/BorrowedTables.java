@@ -42,8 +42,9 @@ public final class BorrowedTables {
                 SchemaObject table = selected.get(next);
                 needed = other -> references(table, other)
                         || references(other, table)
-                        || live.triggers(table).stream().anyMatch(trigger -> UsedNames.allKeysIn(trigger.sql())
-                                .contains(NameKey.of(other.name())));
+                        || live.triggers(table).stream()
+                                .anyMatch(trigger ->
+                                        UsedNames.allKeysIn(trigger.sql()).contains(NameKey.of(other.name())));
             }
         }
         return selected;

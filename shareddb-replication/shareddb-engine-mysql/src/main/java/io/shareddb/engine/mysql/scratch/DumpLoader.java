@@ -87,18 +87,18 @@ public final class DumpLoader {
      */
     public static DumpLoader withholding(
             ScratchEngine engine, List<TableChecksum> manifest, Predicate<SchemaObject> withhold) {
-        return new DumpLoader(
-                engine, Optional.empty(), new RowDiverter(engine.withheldRows(), () -> {
-                    Set<String> names = Schema.read(engine.access().administration(), database -> true)
+        return new DumpLoader(engine, Optional.empty(), new RowDiverter(engine.withheldRows(), () -> {
+            Set<String> names =
+                    Schema.read(engine.access().administration(), database -> true)
                             .objects(SchemaObject.Kind.TABLE)
                             .stream()
                             .filter(withhold)
                             .map(SchemaObject::quoted)
                             .collect(Collectors.toSet());
-                    return manifest.stream()
-                            .filter(table -> table.engine() != null && names.contains(WithheldRows.quotedName(table)))
-                            .toList();
-                }));
+            return manifest.stream()
+                    .filter(table -> table.engine() != null && names.contains(WithheldRows.quotedName(table)))
+                    .toList();
+        }));
     }
 
     /**

@@ -63,9 +63,13 @@ public record LogReplay(HistoryRange range) {
         apply(scratch.flavor(), scratch.access(), taskContext, progress);
         scratch.execute("SET GLOBAL read_only=0");
         try (AdminSession session = AdminSession.open(scratch.access().administration())) {
-            EventStates.restore(scratch.access(), session, () -> CompletableFuture.supplyAsync(
-                            () -> replayEventStates(eventStates, from), task -> DaemonThreads.start("replay", task))
-                    .join());
+            EventStates.restore(
+                    scratch.access(),
+                    session,
+                    () -> CompletableFuture.supplyAsync(
+                                    () -> replayEventStates(eventStates, from),
+                                    task -> DaemonThreads.start("replay", task))
+                            .join());
         }
     }
 

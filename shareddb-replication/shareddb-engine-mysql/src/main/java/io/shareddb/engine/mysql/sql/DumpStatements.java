@@ -105,22 +105,21 @@ final class DumpStatements {
             return Optional.empty();
         }
         String verb = tokens.upperText();
-        boolean managed =
-                switch (verb) {
-                    case "DROP", "CREATE", "ALTER" ->
-                        dropsSystemDatabase(tokens)
-                                || targetsManagedTable(tokens, database)
-                                || targetsOperatorAccount(text, verb, tokens);
-                    case "INSERT", "REPLACE" -> targetsManagedTable(tokens, database);
-                    case "GRANT" -> targetsOperatorAccount(text, verb, tokens);
-                    case "SET" ->
-                        isDumpSetting(text)
-                                || NEEDLESS_SETTING.matcher(text).matches()
-                                || targetsOperatorAccount(text, verb, tokens);
-                    // The two spaces identify the output of mariadb-dump.
-                    case "INSTALL" -> text.contains("`  SONAME '");
-                    default -> false;
-                };
+        boolean managed = switch (verb) {
+            case "DROP", "CREATE", "ALTER" ->
+                dropsSystemDatabase(tokens)
+                        || targetsManagedTable(tokens, database)
+                        || targetsOperatorAccount(text, verb, tokens);
+            case "INSERT", "REPLACE" -> targetsManagedTable(tokens, database);
+            case "GRANT" -> targetsOperatorAccount(text, verb, tokens);
+            case "SET" ->
+                isDumpSetting(text)
+                        || NEEDLESS_SETTING.matcher(text).matches()
+                        || targetsOperatorAccount(text, verb, tokens);
+            // The two spaces identify the output of mariadb-dump.
+            case "INSTALL" -> text.contains("`  SONAME '");
+            default -> false;
+        };
         if (managed) {
             return Optional.of(warning(text));
         }
@@ -196,12 +195,11 @@ final class DumpStatements {
             hasRole |= tokens.is("ROLE");
         }
         tokens.returnTo(mark);
-        boolean hasDumpForm =
-                switch (verb) {
-                    case "DROP" -> hasIfExists;
-                    case "ALTER", "SET" -> hasRole;
-                    default -> true;
-                };
+        boolean hasDumpForm = switch (verb) {
+            case "DROP" -> hasIfExists;
+            case "ALTER", "SET" -> hasRole;
+            default -> true;
+        };
         return namesOperator && !namesOtherAccounts && hasDumpForm && !text.isEmpty();
     }
 

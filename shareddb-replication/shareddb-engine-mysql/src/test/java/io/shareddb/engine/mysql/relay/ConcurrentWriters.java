@@ -36,12 +36,11 @@ final class ConcurrentWriters implements AutoCloseable {
         try (Connection session = engine.connectAsClient()) {
             while (!closed) {
                 String where = " WHERE n = " + random.nextInt(DISTINCT_VALUES) + " LIMIT 1";
-                String change =
-                        switch (random.nextInt(4)) {
-                            case 0 -> "UPDATE " + table + " SET n = n + 1" + where;
-                            case 1 -> "DELETE FROM " + table + where;
-                            default -> "INSERT INTO " + table + " (n) VALUES (" + random.nextInt(DISTINCT_VALUES) + ")";
-                        };
+                String change = switch (random.nextInt(4)) {
+                    case 0 -> "UPDATE " + table + " SET n = n + 1" + where;
+                    case 1 -> "DELETE FROM " + table + where;
+                    default -> "INSERT INTO " + table + " (n) VALUES (" + random.nextInt(DISTINCT_VALUES) + ")";
+                };
                 try {
                     ReplicationFixture.run(session, "BEGIN", change, random.nextInt(8) == 0 ? "ROLLBACK" : "COMMIT");
                 } catch (SQLException duplicateOrDeadlock) {

@@ -228,8 +228,9 @@ class FileCopyIT {
                 fixture.logThread.execute(quorum::join);
                 try {
                     new Thread(change).start();
-                    await(sql, () -> !leader.queryValue("SELECT @@gtid_binlog_pos")
-                            .equals(position));
+                    await(
+                            sql,
+                            () -> !leader.queryValue("SELECT @@gtid_binlog_pos").equals(position));
                     assertThatThrownBy(() -> copyWhile(leader, () -> {}), sql)
                             .hasMessageContaining("Lock wait timeout");
                 } finally {

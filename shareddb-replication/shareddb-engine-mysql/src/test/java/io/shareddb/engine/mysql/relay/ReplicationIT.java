@@ -511,11 +511,13 @@ class ReplicationIT {
                     : List.of("0-9-2", "0-9-3", "0-9-70")) {
                 follower.administration().stopFollowing();
                 follower.administration().follow(relay.address(), fixture.flavor.parsePosition(position));
-                await("refusal of " + position, () -> follower.administration()
-                        .state()
-                        .followError()
-                        .filter(error -> error.contains("1236") && error.contains("must be reseeded"))
-                        .isPresent());
+                await(
+                        "refusal of " + position,
+                        () -> follower.administration()
+                                .state()
+                                .followError()
+                                .filter(error -> error.contains("1236") && error.contains("must be reseeded"))
+                                .isPresent());
             }
         }
     }

@@ -277,9 +277,11 @@ class SnapshotIT {
             }
             fixture.awaitApplied(follower);
             run(leader, "ALTER TABLE shop.large ADD COLUMN w INT, ALGORITHM=COPY");
-            await("the change to arrive", () -> !follower.query(
-                            "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'ALTER TABLE shop.large%'")
-                    .isEmpty());
+            await(
+                    "the change to arrive",
+                    () -> !follower.query(
+                                    "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'ALTER TABLE shop.large%'")
+                            .isEmpty());
             ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             assertTimeoutPreemptively(
                     ReplicationFixture.TIMEOUT.dividedBy(2), // shorter than the lock wait timeout

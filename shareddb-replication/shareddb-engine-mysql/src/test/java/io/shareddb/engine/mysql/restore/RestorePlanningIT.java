@@ -319,8 +319,9 @@ class RestorePlanningIT {
             assertThatThrownBy(() -> RestoreTransaction.run(target(proxy, history), task, phase -> {}, transaction -> {
                         throw new AssertionError("the restore has started");
                     }))
-                    .isInstanceOfSatisfying(RestoreException.class, e -> assertThat(e.outcome())
-                            .isEqualTo(RestoreException.Outcome.NOT_APPLIED))
+                    .isInstanceOfSatisfying(
+                            RestoreException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(RestoreException.Outcome.NOT_APPLIED))
                     .hasMessageContaining(reason);
         }
     }

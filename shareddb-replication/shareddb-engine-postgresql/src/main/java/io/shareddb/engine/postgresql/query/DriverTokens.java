@@ -14,15 +14,14 @@ final class DriverTokens {
         if (isAt(sql, start, 'E', '\'') || isAt(sql, start, 'e', '\'')) {
             return end(sql, start + 1, false);
         }
-        int last =
-                switch (sql[start]) {
-                    case '\'' -> closingQuote(sql, start, standardStrings);
-                    case '"' -> Parser.parseDoubleQuotes(sql, start);
-                    case '$' -> Parser.parseDollarQuotes(sql, start);
-                    case '-' -> Parser.parseLineComment(sql, start);
-                    case '/' -> isAt(sql, start, '/', '*') ? commentEnd(sql, start) - 1 : start;
-                    default -> start;
-                };
+        int last = switch (sql[start]) {
+            case '\'' -> closingQuote(sql, start, standardStrings);
+            case '"' -> Parser.parseDoubleQuotes(sql, start);
+            case '$' -> Parser.parseDollarQuotes(sql, start);
+            case '-' -> Parser.parseLineComment(sql, start);
+            case '/' -> isAt(sql, start, '/', '*') ? commentEnd(sql, start) - 1 : start;
+            default -> start;
+        };
         if (Parser.isIdentifierStartChar(sql[start])) {
             while (last + 1 < sql.length && Parser.isIdentifierContChar(sql[last + 1])) {
                 last++;

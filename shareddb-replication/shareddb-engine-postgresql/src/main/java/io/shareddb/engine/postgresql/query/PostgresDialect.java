@@ -146,8 +146,10 @@ public final class PostgresDialect implements SqlDialect {
                 .query
                 .getSubqueries();
         if (parts != null
-                && Stream.of(parts).skip(1).anyMatch(part -> !DriverTokens.first(part.getNativeSql())
-                        .isEmpty())) {
+                && Stream.of(parts)
+                        .skip(1)
+                        .anyMatch(
+                                part -> !DriverTokens.first(part.getNativeSql()).isEmpty())) {
             throw new ProblemException(Problem.badRequest("sql: several statements (expected: one)"));
         }
         if (ROW_SOURCES.contains(DriverTokens.first(sql))) {

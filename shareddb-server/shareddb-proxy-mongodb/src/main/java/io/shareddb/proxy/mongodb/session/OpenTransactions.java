@@ -60,11 +60,13 @@ public final class OpenTransactions {
     /** Records a statement of a transaction. */
     void record(Command command, ChannelId connection) {
         long now = System.nanoTime();
-        command.logicalSession().ifPresent(id -> open.asMap().compute(id, (unused, earlier) -> {
-            long started =
-                    earlier == null || command.scope() == Command.Scope.NEW_TRANSACTION ? now : earlier.startedNanos();
-            return command.endsTransaction() ? null : new Open(id, connection, started, now);
-        }));
+        command.logicalSession()
+                .ifPresent(id -> open.asMap().compute(id, (unused, earlier) -> {
+                    long started = earlier == null || command.scope() == Command.Scope.NEW_TRANSACTION
+                            ? now
+                            : earlier.startedNanos();
+                    return command.endsTransaction() ? null : new Open(id, connection, started, now);
+                }));
     }
 
     Stream<Open> of(ChannelId connection) {

@@ -94,9 +94,10 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
             return CompletableFuture.completedFuture(backend);
         }
         return InternalQuery.run(backend, "SELECT CURRENT_USER()").thenCompose(answer -> {
-            Optional<ErrPacket> error = answer.error().or(() -> answer.value()
-                    .filter(actual -> !actual.equals(expectedIdentity))
-                    .map(found -> ProxyErrors.accountUnreachable(expectedIdentity, "the account " + found)));
+            Optional<ErrPacket> error = answer.error()
+                    .or(() -> answer.value()
+                            .filter(actual -> !actual.equals(expectedIdentity))
+                            .map(found -> ProxyErrors.accountUnreachable(expectedIdentity, "the account " + found)));
             if (error.isEmpty()) {
                 return CompletableFuture.completedFuture(backend);
             }

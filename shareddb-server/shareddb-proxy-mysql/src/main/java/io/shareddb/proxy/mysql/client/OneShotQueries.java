@@ -112,9 +112,11 @@ public final class OneShotQueries {
          * unreachable or returns an error.
          */
         public CompletionStage<List<TextRow>> query(EventLoop loop, String sql) {
-            return connector.apply(loop).thenCompose(backend -> InternalQuery.resultSet(backend, sql)
-                    .thenApply(TextResult::rows)
-                    .whenComplete((rows, failure) -> backend.close()));
+            return connector
+                    .apply(loop)
+                    .thenCompose(backend -> InternalQuery.resultSet(backend, sql)
+                            .thenApply(TextResult::rows)
+                            .whenComplete((rows, failure) -> backend.close()));
         }
 
         /**

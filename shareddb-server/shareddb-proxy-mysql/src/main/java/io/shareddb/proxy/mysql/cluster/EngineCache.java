@@ -46,9 +46,10 @@ public final class EngineCache {
      * it, so it names the older series during an upgrade.
      */
     public Optional<String> greetingVersion() {
-        return lastKnown().map(engine -> cluster.oldestVersion()
-                .map(engine.flavor().sessions()::greetingVersion)
-                .orElse(engine.version()));
+        return lastKnown()
+                .map(engine -> cluster.oldestVersion()
+                        .map(engine.flavor().sessions()::greetingVersion)
+                        .orElse(engine.version()));
     }
 
     public GreetingStatus greeting() {

@@ -346,11 +346,10 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     public OptionalLong fingerprint() {
         ByteBuf buffer = packet;
         PreparedStatement preparedStatement = prepared;
-        boolean isVeryCommon =
-                switch (statement.kind()) {
-                    case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, USE, KILL -> true;
-                    case READ, DML, LOAD, SET, MAINTENANCE, OTHER -> false;
-                };
+        boolean isVeryCommon = switch (statement.kind()) {
+            case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, USE, KILL -> true;
+            case READ, DML, LOAD, SET, MAINTENANCE, OTHER -> false;
+        };
         if (isVeryCommon || buffer == null || responseType == null) {
             return OptionalLong.empty();
         }

@@ -140,8 +140,8 @@ public final class Diagnostics {
             return NEXT;
         }
         backend.diagnostics().clear();
-        return StepResult.restartAfter(
-                InternalQuery.run(backend, CLEARING_QUERY).thenAccept(result -> {
+        return StepResult.restartAfter(InternalQuery.run(backend, CLEARING_QUERY)
+                .thenAccept(result -> {
                     backend.mayListWarnings(false);
                     result.error().ifPresent(error -> session.state().warnings(NOTICE));
                 }));

@@ -43,8 +43,8 @@ final class EnginePath extends BackendPath {
         if (trace == null || execution.tracing() == Execution.Tracing.MARKED) {
             return NEXT;
         }
-        return new Pending(
-                InternalQuery.run(writer, MarkerSavepoint.sql(trace.marker())).thenApply(result -> {
+        return new Pending(InternalQuery.run(writer, MarkerSavepoint.sql(trace.marker()))
+                .thenApply(result -> {
                     if (result.error().isPresent() && !result.isLost()) { // For example, the transaction has used Aria.
                         return new Fail(ProxyErrors.untraceable());
                     }

@@ -133,8 +133,8 @@ final class EngineResponseListener extends ResponseListener {
     @Override
     boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq) {
         if (results == Results.NONE && backend.route().role() == ConnectionRole.WRITER) {
-            attribution.onExecuted(request.statement(), () -> DisplayedStatement.of(request)
-                    .summary());
+            attribution.onExecuted(
+                    request.statement(), () -> DisplayedStatement.of(request).summary());
         }
         results = ok.status().has(StatusFlag.MORE_RESULTS) ? Results.MORE : Results.LAST;
         if (gtid != null && recordCommit(gtid, seq) == CommitPolicy.Check.AWAIT_LOG) {
@@ -258,9 +258,10 @@ final class EngineResponseListener extends ResponseListener {
         long holdStartNanos = session.nanoTime();
         held = new HeldCommit(gtid, Hold.AWAITING_LOG);
         session.metrics().increment(ProxyCounter.HELD_COMMITS);
-        gate.whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
-                .eventLoop()
-                .execute(() -> onCommitResult(gtid, holdStartNanos, failure == null && committed)));
+        gate.whenCommitted(gtid)
+                .whenComplete((committed, failure) -> backend.channel()
+                        .eventLoop()
+                        .execute(() -> onCommitResult(gtid, holdStartNanos, failure == null && committed)));
         return false;
     }
 

@@ -179,8 +179,8 @@ final class ProgramSteps {
         // The text does not show which sequences a program reads.
         String text = command.readsInPrograms(session, Set.of(kind)).isEmpty() ? command.executedText() : "";
         String proof = StateUsage.proofOf(kind, text, session.state().backslashEscapes());
-        return new Pending(
-                InternalQuery.run(writer, "SELECT " + proof + " LIMIT 1").thenApply(result -> {
+        return new Pending(InternalQuery.run(writer, "SELECT " + proof + " LIMIT 1")
+                .thenApply(result -> {
                     if (result.value().equals(Optional.of("1"))) {
                         execution.provenValues().add(kind);
                         lost.values().removeIf(value -> value == kind && kind != StateKind.SEQUENCE_VALUE);

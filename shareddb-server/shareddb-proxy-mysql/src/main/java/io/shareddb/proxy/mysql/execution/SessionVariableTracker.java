@@ -88,9 +88,13 @@ final class SessionVariableTracker {
             }
         }
         for (String name : state.pins().locksToVerify(statement)) {
-            state.deferred().add(backend, "IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()", result -> result.value()
-                    .filter("0"::equals)
-                    .ifPresent(free -> state.pins().removeLock(name)));
+            state.deferred()
+                    .add(
+                            backend,
+                            "IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()",
+                            result -> result.value()
+                                    .filter("0"::equals)
+                                    .ifPresent(free -> state.pins().removeLock(name)));
         }
         if (response.interrupted() || (response.failed() && request.cleansUpAfterAnyError())) {
             cleanup.addAll(request.cleanup());

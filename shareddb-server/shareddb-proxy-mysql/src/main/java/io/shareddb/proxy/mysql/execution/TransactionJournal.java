@@ -108,13 +108,11 @@ final class TransactionJournal {
     boolean isRepeatable(ClientCommand request) {
         Statement statement = request.statement();
         PreparedStatement prepared = request.prepared();
-        boolean kindFits =
-                switch (statement.kind()) {
-                    case READ, DML, SAVEPOINT -> true;
-                    case BEGIN ->
-                        !request.executedText().toUpperCase(Locale.ROOT).contains("SNAPSHOT");
-                    default -> false;
-                };
+        boolean kindFits = switch (statement.kind()) {
+            case READ, DML, SAVEPOINT -> true;
+            case BEGIN -> !request.executedText().toUpperCase(Locale.ROOT).contains("SNAPSHOT");
+            default -> false;
+        };
         return kindFits
                 && (request.command() == CommandCode.QUERY || request.isExecute())
                 && !request.large()

@@ -93,11 +93,13 @@ public final class BinlogStatements {
                 : List.of(number("Server_Id"), text("Host"), number("Port"), number("Source_Id"), text("Replica_UUID"));
         var others = queries.broadcast(session, "SHOW SHAREDDB READERS", OneShotQueries.PEER_TIMEOUT);
         return sessions.collect(SessionHandle::replica)
-                .thenCombine(others, (local, remote) -> Stream.concat(local.stream(), remote.stream())
-                        .distinct()
-                        .map(row -> TextRow.of(row.text(0), row.text(1), row.text(2), sourceId, row.text(3)))
-                        .map(row -> new TextRow(row.values().subList(0, count)))
-                        .toList())
+                .thenCombine(
+                        others,
+                        (local, remote) -> Stream.concat(local.stream(), remote.stream())
+                                .distinct()
+                                .map(row -> TextRow.of(row.text(0), row.text(1), row.text(2), sourceId, row.text(3)))
+                                .map(row -> new TextRow(row.values().subList(0, count)))
+                                .toList())
                 .thenApplyAsync(
                         rows -> new Reply.Result(new TextResult(columns.subList(0, count), rows)),
                         session.channel().eventLoop());

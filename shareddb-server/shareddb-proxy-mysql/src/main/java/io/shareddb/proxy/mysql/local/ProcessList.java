@@ -133,10 +133,13 @@ final class ProcessList {
     CompletionStage<List<ProcessEntry>> localEntries() {
         String user = session.account().map(account -> account.user()).orElse("");
         return sessions.collect(SessionHandle::processEntry)
-                .thenCombine(engineStates(), (entries, states) -> entries.stream()
-                        .filter(entry -> states.containsKey(0L) || entry.user().equals(user))
-                        .map(entry -> entry.withState(states.getOrDefault(entry.executedBy(), entry.state())))
-                        .toList());
+                .thenCombine(
+                        engineStates(),
+                        (entries, states) -> entries.stream()
+                                .filter(entry ->
+                                        states.containsKey(0L) || entry.user().equals(user))
+                                .map(entry -> entry.withState(states.getOrDefault(entry.executedBy(), entry.state())))
+                                .toList());
     }
 
     private CompletionStage<Map<Long, String>> engineStates() {

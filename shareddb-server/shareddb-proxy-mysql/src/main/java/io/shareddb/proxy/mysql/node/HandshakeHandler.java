@@ -184,15 +184,14 @@ final class HandshakeHandler implements Authenticator {
     }
 
     private <T> CompletionStage<T> refuse(Admission.Refusal refusal, LoginAttempt attempt) {
-        ErrPacket error =
-                switch (refusal) {
-                    case ADDRESS_NOT_ALLOWED -> ProxyErrors.addressRefused(attempt.host());
-                    case TLS_REQUIRED -> ProxyErrors.tlsRequired();
-                    case TOO_MANY_CONNECTIONS -> ProxyErrors.tooManyConnections();
-                    case TOO_MANY_FROM_ADDRESS ->
-                        ProxyErrors.tooManyFromAddress(
-                                attempt.user(), node.config().limits().maxPerAddress());
-                };
+        ErrPacket error = switch (refusal) {
+            case ADDRESS_NOT_ALLOWED -> ProxyErrors.addressRefused(attempt.host());
+            case TLS_REQUIRED -> ProxyErrors.tlsRequired();
+            case TOO_MANY_CONNECTIONS -> ProxyErrors.tooManyConnections();
+            case TOO_MANY_FROM_ADDRESS ->
+                ProxyErrors.tooManyFromAddress(
+                        attempt.user(), node.config().limits().maxPerAddress());
+        };
         return CompletableFuture.failedFuture(new SqlException(error));
     }
 

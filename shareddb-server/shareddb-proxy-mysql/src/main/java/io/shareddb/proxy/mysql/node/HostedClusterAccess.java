@@ -63,8 +63,10 @@ final class HostedClusterAccess implements ClusterAccess {
         this.hazards = new HazardCache(host::engineVersions, this::findHazard);
         this.reads = new ReadTracking(
                 host,
-                new EngineProgress(host, this::requireDataSource, () -> engine().orElseThrow()
-                        .flavor()),
+                new EngineProgress(
+                        host,
+                        this::requireDataSource,
+                        () -> engine().orElseThrow().flavor()),
                 WorkerPools.create(2, WorkerPools.UNBOUNDED, "read-tracking"),
                 System::nanoTime);
         statements.addDdlListener(ddl -> programs.onDdlCommitted(ddl.seq(), ddl.sql()));
@@ -166,17 +168,18 @@ final class HostedClusterAccess implements ClusterAccess {
 
     @Override
     public Optional<LocalEngine> remoteEngine() {
-        return host.remoteServer().flatMap(server -> ManagedEngine.flavors().stream()
-                .filter(flavor -> flavor.name().equals(server.family()))
-                .findFirst()
-                .map(flavor -> new LocalEngine(
-                        "",
-                        0,
-                        Optional.empty(),
-                        NetworkPath.DIRECT,
-                        flavor.sessions().greetingVersion(server.version()),
-                        Optional.empty(),
-                        flavor)));
+        return host.remoteServer()
+                .flatMap(server -> ManagedEngine.flavors().stream()
+                        .filter(flavor -> flavor.name().equals(server.family()))
+                        .findFirst()
+                        .map(flavor -> new LocalEngine(
+                                "",
+                                0,
+                                Optional.empty(),
+                                NetworkPath.DIRECT,
+                                flavor.sessions().greetingVersion(server.version()),
+                                Optional.empty(),
+                                flavor)));
     }
 
     @Override
@@ -229,8 +232,9 @@ final class HostedClusterAccess implements ClusterAccess {
     }
 
     private <T> Optional<T> withEngine(BiFunction<MySqlProcess, EngineAccess, T> function) {
-        return host.runningEngine().map(MySqlProcess::of).flatMap(engine -> tryAccess(engine)
-                .map(access -> function.apply(engine, access)));
+        return host.runningEngine()
+                .map(MySqlProcess::of)
+                .flatMap(engine -> tryAccess(engine).map(access -> function.apply(engine, access)));
     }
 
     private static Optional<EngineAccess> tryAccess(MySqlProcess engine) {

@@ -137,8 +137,9 @@ final class ChangeUser {
         initialResponse = Bytes.EMPTY;
         if (!response.isEmpty() && selected.equals(method)) {
             exchange.onResponse(response)
-                    .whenComplete(
-                            (step, failure) -> session.channel().eventLoop().execute(() -> {
+                    .whenComplete((step, failure) -> session.channel()
+                            .eventLoop()
+                            .execute(() -> {
                                 if (step == null || !acceptsFirstResponse(step.verdict())) {
                                     authenticate(found);
                                 } else {
@@ -173,9 +174,10 @@ final class ChangeUser {
             throw new MalformedPacketException("unexpected authentication response");
         }
         Bytes response = Bytes.of(body);
-        selected.onResponse(response).whenComplete((step, failure) -> session.channel()
-                .eventLoop()
-                .execute(() -> awaitVerdict(failure == null ? step : null, !response.isEmpty())));
+        selected.onResponse(response)
+                .whenComplete((step, failure) -> session.channel()
+                        .eventLoop()
+                        .execute(() -> awaitVerdict(failure == null ? step : null, !response.isEmpty())));
     }
 
     private void awaitVerdict(@Nullable AuthStep step, boolean usedPassword) {

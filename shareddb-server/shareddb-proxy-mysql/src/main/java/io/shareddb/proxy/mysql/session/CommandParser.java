@@ -234,8 +234,9 @@ final class CommandParser {
             // The copy needs no release if it is never sent.
             ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet));
             packet.release();
-            return new Plan.Deferred(
-                    binlogStatements.execute(binlog.get()).thenApply(result -> result.<Plan>map(Plan.Local::new)
+            return new Plan.Deferred(binlogStatements
+                    .execute(binlog.get())
+                    .thenApply(result -> result.<Plan>map(Plan.Local::new)
                             .orElseGet(() -> query(sql, text.get(), normalizedSql, copy))));
         } else {
             return query(sql, text.get(), normalizedSql, packet);
@@ -322,10 +323,14 @@ final class CommandParser {
      * rejected.
      */
     private Optional<String> skipClusterObjects(String sql) {
-        return session.engine().lastKnown().flatMap(engine -> engine.flavor()
-                .statements()
-                .skipReservedStatements(
-                        sql, backslashEscapes(), session.state().variables().database()));
+        return session.engine()
+                .lastKnown()
+                .flatMap(engine -> engine.flavor()
+                        .statements()
+                        .skipReservedStatements(
+                                sql,
+                                backslashEscapes(),
+                                session.state().variables().database()));
     }
 
     /** Returns the plan for a statement about the proxy itself. A returned plan takes ownership of {@code packet}. */

@@ -366,8 +366,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             executor.start(new Request.ProxyQuery(
                     Statement.of(Statement.Kind.READ, Statement.Target.LEADER),
                     ask.sql(),
-                    result -> run(result.error().map(Plan::reject).orElseGet(() -> ask.next()
-                            .apply(result)))));
+                    result -> run(result.error()
+                            .map(Plan::reject)
+                            .orElseGet(() -> ask.next().apply(result)))));
         } else if (plan instanceof Plan.ComputeKill computed) {
             kill(computed.kill());
         } else if (plan instanceof Plan.ReceiveLong text) {

@@ -231,11 +231,10 @@ final class SetRules {
             return false;
         }
         boolean number = value.get(first).kind() == Token.Kind.NUMBER;
-        boolean literal =
-                switch (value.get(first).kind()) {
-                    case WORD, STRING, NUMBER, QUOTED_NAME -> true;
-                    case USER_VARIABLE, SYSTEM_VARIABLE, SYMBOL -> false;
-                };
+        boolean literal = switch (value.get(first).kind()) {
+            case WORD, STRING, NUMBER, QUOTED_NAME -> true;
+            case USER_VARIABLE, SYSTEM_VARIABLE, SYMBOL -> false;
+        };
         List<Token> tail = value.subList(first + 1, value.size()); // This is the fraction of a number such as 0.5.
         return literal && (tail.isEmpty() || (number && tail.stream().allMatch(SetRules::isNumberTail)));
     }

@@ -48,15 +48,14 @@ final class Tokenizer {
         TokenIndex index = new TokenIndex(sql.length());
         while (cursor.advance() != SqlTokens.Kind.END) {
             int begin = cursor.begin();
-            Token.Kind kind =
-                    switch (cursor.kind()) {
-                        case WORD -> SqlTokens.isDigit(sql.charAt(begin)) ? Token.Kind.NUMBER : Token.Kind.WORD;
-                        case NAME -> Token.Kind.QUOTED_NAME;
-                        case STRING -> Token.Kind.STRING;
-                        case USER_VARIABLE -> Token.Kind.USER_VARIABLE;
-                        case SYSTEM_VARIABLE -> Token.Kind.SYSTEM_VARIABLE;
-                        case SYMBOL, COMMENT, END -> Token.Kind.SYMBOL;
-                    };
+            Token.Kind kind = switch (cursor.kind()) {
+                case WORD -> SqlTokens.isDigit(sql.charAt(begin)) ? Token.Kind.NUMBER : Token.Kind.WORD;
+                case NAME -> Token.Kind.QUOTED_NAME;
+                case STRING -> Token.Kind.STRING;
+                case USER_VARIABLE -> Token.Kind.USER_VARIABLE;
+                case SYSTEM_VARIABLE -> Token.Kind.SYSTEM_VARIABLE;
+                case SYMBOL, COMMENT, END -> Token.Kind.SYMBOL;
+            };
             if (kind == Token.Kind.SYSTEM_VARIABLE) {
                 skipSystemName(sql, cursor);
             } else if (sql.startsWith(":=", begin)) {

@@ -185,15 +185,14 @@ public final class PreparedStatement {
             ByteBuf value = packet.slice()
                     .skipBytes(
                             Math.max(layout.get().typesEndOffset(), layout.get().typesOffset()));
-            String text =
-                    switch (knownTypes[0] & 0xff) {
-                        case ColumnType.LONG -> Integer.toString(value.readIntLE());
-                        case ColumnType.LONGLONG -> Long.toString(value.readLongLE());
-                        case ColumnType.DOUBLE -> Long.toString((long) value.readDoubleLE());
-                        case ColumnType.VARCHAR, ColumnType.VAR_STRING, ColumnType.STRING ->
-                            Fields.readLengthEncodedString(value);
-                        default -> "";
-                    };
+            String text = switch (knownTypes[0] & 0xff) {
+                case ColumnType.LONG -> Integer.toString(value.readIntLE());
+                case ColumnType.LONGLONG -> Long.toString(value.readLongLE());
+                case ColumnType.DOUBLE -> Long.toString((long) value.readDoubleLE());
+                case ColumnType.VARCHAR, ColumnType.VAR_STRING, ColumnType.STRING ->
+                    Fields.readLengthEncodedString(value);
+                default -> "";
+            };
             return PLAIN_VALUE.matcher(text).matches() ? text : "";
         } catch (IndexOutOfBoundsException | MalformedPacketException e) {
             return "";

@@ -41,15 +41,13 @@ final class UserVariables {
             String number = row.text(2 * i);
             String text = row.text(2 * i + 1);
             String integer = (column.flags() & UNSIGNED_FLAG) == 0 ? "SIGNED" : "UNSIGNED";
-            String literal =
-                    switch (column.type()) {
-                        case ColumnType.LONG, ColumnType.LONGLONG -> "CAST(" + text + " AS " + integer + ")";
-                        // MySQL rounds a double that it casts to a string.
-                        case ColumnType.DOUBLE ->
-                            "CAST(" + (number == null ? text : "'" + number + "'") + " AS DOUBLE)";
-                        case ColumnType.NEWDECIMAL -> number + " * 1."; // Also for NULL and whole numbers.
-                        default -> text;
-                    };
+            String literal = switch (column.type()) {
+                case ColumnType.LONG, ColumnType.LONGLONG -> "CAST(" + text + " AS " + integer + ")";
+                // MySQL rounds a double that it casts to a string.
+                case ColumnType.DOUBLE -> "CAST(" + (number == null ? text : "'" + number + "'") + " AS DOUBLE)";
+                case ColumnType.NEWDECIMAL -> number + " * 1."; // Also for NULL and whole numbers.
+                default -> text;
+            };
             assignments.add("@" + names.get(i) + " = " + literal);
         }
         return assignments.toString();

@@ -17,12 +17,10 @@ class ClientCapabilitiesTest {
                 .isEqualTo(handling != Handling.NOT_OFFERED && handling != Handling.MYSQL);
         assertThat(ClientCapabilities.offered(false).has(capability))
                 .isEqualTo(handling != Handling.NOT_OFFERED && handling != Handling.MARIADB);
-        boolean requiredByProxy =
-                switch (capability) {
-                    case DEPRECATE_EOF, SESSION_TRACK, PLUGIN_AUTH, PLUGIN_AUTH_LENENC_CLIENT_DATA, SECURE_CONNECTION ->
-                        true;
-                    default -> false;
-                };
+        boolean requiredByProxy = switch (capability) {
+            case DEPRECATE_EOF, SESSION_TRACK, PLUGIN_AUTH, PLUGIN_AUTH_LENENC_CLIENT_DATA, SECURE_CONNECTION -> true;
+            default -> false;
+        };
         assertThat(ClientCapabilities.forBackend(Capabilities.NONE).has(capability))
                 .isEqualTo(requiredByProxy);
         assertThat(ClientCapabilities.forBackend(Capabilities.of(capability)).has(capability))

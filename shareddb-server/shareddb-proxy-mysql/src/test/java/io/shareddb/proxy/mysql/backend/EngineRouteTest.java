@@ -30,8 +30,9 @@ class EngineRouteTest {
             List<EngineRoute> routes = EngineRoute.of(client, engine);
 
             assertThat(routes).extracting(EngineRoute::expectedIdentity).containsOnly("app@%");
-            assertThat(routes).as("a route that hides the loopback address").anyMatch(route -> route.header()
-                    .isEmpty());
+            assertThat(routes)
+                    .as("a route that hides the loopback address")
+                    .anyMatch(route -> route.header().isEmpty());
         }
     }
 

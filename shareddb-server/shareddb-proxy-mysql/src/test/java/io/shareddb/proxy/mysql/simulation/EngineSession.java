@@ -224,8 +224,10 @@ final class EngineSession extends SimpleChannelInboundHandler<ByteBuf> implement
 
     private void start(String sql) {
         running = true;
-        work.post(() -> sql, () -> !engine.isBlocked(sql) && !waitsForLock(sql), () -> engine.onExecuting(sql)
-                .ifPresentOrElse(this::sendError, () -> execute(sql)));
+        work.post(
+                () -> sql,
+                () -> !engine.isBlocked(sql) && !waitsForLock(sql),
+                () -> engine.onExecuting(sql).ifPresentOrElse(this::sendError, () -> execute(sql)));
     }
 
     private boolean waitsForLock(String sql) {
@@ -382,8 +384,9 @@ final class EngineSession extends SimpleChannelInboundHandler<ByteBuf> implement
 
     /** Answers with the account, its role, and a value for each variable that the query names. */
     private void showDefaults(Matcher sql) {
-        Stream<String> variables = VARIABLE.matcher(sql.group()).results().map(name -> engine.global(name.group(1))
-                .orElse(DEFAULTS.getOrDefault(name.group(1), "0")));
+        Stream<String> variables = VARIABLE.matcher(sql.group())
+                .results()
+                .map(name -> engine.global(name.group(1)).orElse(DEFAULTS.getOrDefault(name.group(1), "0")));
         sendRow(Stream.concat(Stream.of(ScriptedClient.USER + "@%", "NONE"), variables)
                 .collect(Collectors.joining("\0")));
     }

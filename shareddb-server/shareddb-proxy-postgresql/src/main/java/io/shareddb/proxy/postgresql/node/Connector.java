@@ -56,8 +56,12 @@ public final class Connector {
     public CompletableFuture<Connected> connect(EventLoop loop, SocketAddress address, Map<String, String> parameters) {
         CompletableFuture<Connected> result = new CompletableFuture<>();
         StartupPacket startup = new StartupPacket.StartupMessage(parameters);
-        open(loop, address, config.get().timeouts().handshake(), result, link -> new Handshake(link, startup, result)
-                .start());
+        open(
+                loop,
+                address,
+                config.get().timeouts().handshake(),
+                result,
+                link -> new Handshake(link, startup, result).start());
         return result;
     }
 

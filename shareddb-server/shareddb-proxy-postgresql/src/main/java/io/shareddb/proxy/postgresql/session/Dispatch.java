@@ -213,8 +213,11 @@ final class Dispatch implements Router.RoutingContext {
         if (connected == null) {
             node.engine().releaseClient();
         } else {
-            connected.link().channel().closeFuture().addListener(closed -> node.engine()
-                    .releaseClient());
+            connected
+                    .link()
+                    .channel()
+                    .closeFuture()
+                    .addListener(closed -> node.engine().releaseClient());
         }
     }
 

@@ -324,12 +324,15 @@ final class Execution {
         if (!current.reportedState().isEmpty()) {
             state.onSnapshot(StateSnapshot.of(current.reportedState()));
         } else if (!session.isPeer() || state.isListable()) {
-            current.backend().query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::valuesOf)
-                    .ifPresent(values -> {
-                        state.onSnapshot(StateSnapshot.of(values));
-                        stateForPeer =
-                                values.encodedBytes() <= LeaderReport.MAX_STATE_BYTES ? values : SessionValues.NONE;
-                    }));
+            current.backend()
+                    .query(
+                            state.snapshotQuery(),
+                            rows -> rows.map(StateSnapshot::valuesOf).ifPresent(values -> {
+                                state.onSnapshot(StateSnapshot.of(values));
+                                stateForPeer = values.encodedBytes() <= LeaderReport.MAX_STATE_BYTES
+                                        ? values
+                                        : SessionValues.NONE;
+                            }));
         }
     }
 

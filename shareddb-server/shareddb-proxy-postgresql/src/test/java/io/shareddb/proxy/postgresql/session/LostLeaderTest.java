@@ -414,9 +414,10 @@ class LostLeaderTest {
 
         loseLeader();
 
-        assertThatThrownBy(execution::advance).isInstanceOfSatisfying(FatalException.class, e -> assertThat(
-                        e.error().sqlState())
-                .isEqualTo("08007"));
+        assertThatThrownBy(execution::advance)
+                .isInstanceOfSatisfying(
+                        FatalException.class,
+                        e -> assertThat(e.error().sqlState()).isEqualTo("08007"));
     }
 
     @Test

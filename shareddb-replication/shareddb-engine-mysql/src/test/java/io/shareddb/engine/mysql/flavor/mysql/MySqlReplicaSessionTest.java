@@ -32,8 +32,10 @@ class MySqlReplicaSessionTest {
     }
 
     private void assertQueryReturns(String sql, String value) {
-        assertThat(session.query(sql)).isInstanceOfSatisfying(ReplicaSession.Row.class, row -> assertThat(row.values())
-                .isEqualTo(List.of(value)));
+        assertThat(session.query(sql))
+                .isInstanceOfSatisfying(
+                        ReplicaSession.Row.class,
+                        row -> assertThat(row.values()).isEqualTo(List.of(value)));
     }
 
     @Test
