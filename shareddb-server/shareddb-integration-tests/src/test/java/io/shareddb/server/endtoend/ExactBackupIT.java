@@ -110,23 +110,20 @@ class ExactBackupIT {
         }
     }
 
-    /** Reseeds a follower, changes a row on it, and asserts that the self-check finds the difference. */
+    /** Reseeds a follower, changes a row on it, and asserts that the self-check repairs the difference. */
     private void reseedAndCheck() throws Exception {
         TestNode follower = cluster.follower();
         db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
         cluster.awaitHealthy();
         assertThat(runSelfCheck()).isEqualTo("equal");
-        String change = "UPDATE " + db.name() + ".text_0 SET id = %d WHERE id = %d";
-        String lastId = db.column("SELECT MAX(id) FROM text_0").get(0);
+        String change = "UPDATE " + db.name() + ".text_0 SET id = 1000 ORDER BY id DESC LIMIT 1";
         try (Connection engine = follower.connectEngine();
                 Statement statement = engine.createStatement()) {
             statement.execute("SET sql_log_bin = 0, sql_big_selects = 1");
-            assertThat(statement.executeUpdate(change.formatted(1000, Integer.valueOf(lastId))))
-                    .isOne();
-            assertThat(runSelfCheck()).isEqualTo("different");
-            statement.execute(change.formatted(Integer.valueOf(lastId), 1000));
-            statement.execute("ALTER TABLE " + db.name() + ".text_0 AUTO_INCREMENT = 1");
+            assertThat(statement.executeUpdate(change)).isOne();
         }
+        assertThat(runSelfCheck()).isEqualTo("repaired");
+        cluster.awaitHealthy();
     }
 
     private String runSelfCheck() throws Exception {
