@@ -1,4 +1,4 @@
-# The Shared DB image: an operator, a Java runtime and an engine from Debian. docs/how-to/docker.md explains its use.
+# The Shared DB image: an operator, a Java runtime, and an engine from Debian. docs/how-to/docker.md explains its use.
 #
 #   docker build -t shareddb .
 #   docker run -p 3307:3307 -e DB_INIT_PASS=yourpassword shareddb
@@ -6,13 +6,19 @@
 # The engine is MariaDB, or PostgreSQL with --build-arg ENGINE=postgresql.
 # With --build-arg PREBUILT=true, the build takes the jars that "mvn -Pimage package" has left in the working tree.
 ARG BASE=debian:bookworm-slim
+ARG JDK=maven:3.10-eclipse-temurin-25
 ARG ENGINE=mysql
+
+# Debian 12 has neither this JDK nor this Maven. A newer Debian's PostgreSQL could not open existing volumes.
+FROM ${JDK} AS jdk
 
 FROM ${BASE} AS tools
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils
-RUN apt-get update \
-    && apt-get install -y --no-install-recommends jq unzip
+    && apt-get install -y --no-install-recommends binutils jq unzip
+COPY --from=jdk /opt/java/openjdk /opt/java/openjdk
+COPY --from=jdk /usr/share/maven /usr/share/maven
+ENV JAVA_HOME=/opt/java/openjdk \
+    PATH=/opt/java/openjdk/bin:/usr/share/maven/bin:$PATH
 COPY docs/deploy/docker/build/link-runtime /usr/local/bin/
 RUN link-runtime /opt/shareddb/java
 
@@ -23,7 +29,6 @@ RUN /tmp/install-system "$ENGINE" && rm /tmp/install-system
 
 FROM tools AS application
 ARG PREBUILT=false
-RUN [ "$PREBUILT" = true ] || { apt-get update && apt-get install -y --no-install-recommends maven; }
 WORKDIR /source
 COPY . .
 RUN [ "$PREBUILT" = true ] || { rm -rf shareddb-server/shareddb-launcher/target \

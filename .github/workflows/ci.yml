@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's packages as root. Ubuntu has Chromium only as a snap.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --shm-size=9g # --init reaps the engines that the tests kill
     timeout-minutes: 90
     env:
@@ -26,10 +26,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The upgrade test needs the release tags and .ci/previous-commit.
-      - name: Install the JDK and Maven
-        run: |
-          apt-get update -q
-          apt-get install -q -y --no-install-recommends openjdk-17-jdk-headless maven procps
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends procps
+      - uses: ./.github/actions/setup-java
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -51,18 +49,6 @@ jobs:
             target/*.log
             **/target/*-reports/
 
-  newest-jdk:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
-      - run: mvn -B verify -Dtest.tags=smoke -Dtest.unitTags=
-
   # Only imitation and qemu have preceded these jobs. See "Platforms" in docs/how-to/install.md.
   platform:
     strategy:
@@ -77,11 +63,7 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/setup-java
       - run: ${{ matrix.install }}
       - run: mvn -B verify -Dtest.tags=smoke -Dtest.unitTags=
       - name: Build the images, which starts two nodes in each

@@ -22,6 +22,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The upgrade test needs the release tags and .ci/previous-commit.
+      - uses: ./.github/actions/setup-java
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /tmp/bin/micromamba
@@ -30,11 +31,13 @@ jobs:
       - name: Run the stage in Debian
         run: |
           docker run --rm --init --privileged --network host -e LANG=C.UTF-8 -w "$PWD" -v "$PWD:$PWD" -v /tmp:/tmp \
+            -e JAVA_HOME -v "$JAVA_HOME:$JAVA_HOME" -e MAVEN_HOME -v "$MAVEN_HOME:$MAVEN_HOME" \
             -v /dev:/dev -v /tmp/bin/micromamba:/usr/local/bin/micromamba \
             -v /var/run/docker.sock:/var/run/docker.sock -v /usr/bin/docker:/usr/bin/docker \
-            -v /usr/libexec/docker:/usr/libexec/docker node:22-bookworm sh -ec '
+            -v /usr/libexec/docker:/usr/libexec/docker node:26-bookworm sh -ec '
               apt-get update -q
-              apt-get install -q -y --no-install-recommends openjdk-17-jdk-headless maven procps
+              apt-get install -q -y --no-install-recommends procps
+              export PATH="$JAVA_HOME/bin:$MAVEN_HOME/bin:$PATH"
               git config --global --add safe.directory "*"
               DEPTH=soak .ci/nightly ${{ matrix.stage }}'
       - name: Make the test reports readable

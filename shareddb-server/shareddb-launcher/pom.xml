@@ -78,7 +78,7 @@
               <useUniqueVersions>false</useUniqueVersions>
             </manifest>
             <manifestEntries>
-              <!-- Java 24 and newer otherwise warn when Netty and zstd load their native libraries. -->
+              <!-- Java otherwise warns when Netty and zstd load their native libraries. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>
@@ -294,7 +294,7 @@
                     <artifactItem>
                       <groupId>org.cyclonedx</groupId>
                       <artifactId>cyclonedx-core-java</artifactId>
-                      <version>9.0.5</version>
+                      <version>13.5.0</version>
                     </artifactItem>
                   </artifactItems>
                   <includes>

@@ -6,7 +6,7 @@
   <artifactId>debezium</artifactId>
   <version>1</version>
   <properties>
-    <debezium.version>3.6.1.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
   </properties>
   <dependencies>
     <dependency>

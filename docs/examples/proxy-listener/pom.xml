@@ -10,7 +10,7 @@
   <description>An embedded proxy that observes, refuses and rewrites statements</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <shareddb.version>0.1.0-SNAPSHOT</shareddb.version>
   </properties>
@@ -75,12 +75,12 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <configuration>
           <mainClass>org.example.proxy.GuardProxy</mainClass>
         </configuration>

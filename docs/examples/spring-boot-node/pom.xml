@@ -16,7 +16,7 @@
   <description>A Spring Boot application with an embedded PostgreSQL node</description>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <shareddb.version>0.1.0-SNAPSHOT</shareddb.version>
   </properties>
 

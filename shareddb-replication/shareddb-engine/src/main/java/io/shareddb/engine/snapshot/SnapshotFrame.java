@@ -15,25 +15,6 @@ import java.util.List;
  * @see SnapshotWriter
  */
 public sealed interface SnapshotFrame {
-    <R> R accept(Visitor<R> visitor) throws IOException;
-
-    /** Handles each frame according to its type. */
-    interface Visitor<R> {
-        R header(Header header) throws IOException;
-
-        R restart(Restart restart) throws IOException;
-
-        R statement(Statement statement) throws IOException;
-
-        R table(Table table) throws IOException;
-
-        R rows(Rows rows) throws IOException;
-
-        R tableEnd(TableEnd end) throws IOException;
-
-        R end(End end) throws IOException;
-    }
-
     /**
      * The first frame of a snapshot.
      *
@@ -42,22 +23,12 @@ public sealed interface SnapshotFrame {
      * @param position the exact position of the snapshot, in the text format of the flavor
      * @param estimatedBytes the engine's estimate of the total size of all tables
      */
-    record Header(String family, String engineVersion, String position, long estimatedBytes) implements SnapshotFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) throws IOException {
-            return visitor.header(this);
-        }
-    }
+    record Header(String family, String engineVersion, String position, long estimatedBytes) implements SnapshotFrame {}
 
     /**
      * Invalidates all earlier frames, because the schema changed while the snapshot was taken. A new header follows.
      */
-    record Restart(String reason) implements SnapshotFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) throws IOException {
-            return visitor.restart(this);
-        }
-    }
+    record Restart(String reason) implements SnapshotFrame {}
 
     /**
      * An SQL statement to execute.
@@ -83,11 +54,6 @@ public sealed interface SnapshotFrame {
             TRIGGER,
             OTHER
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) throws IOException {
-            return visitor.statement(this);
-        }
     }
 
     /**
@@ -109,11 +75,6 @@ public sealed interface SnapshotFrame {
                         "conversions: " + conversions.size() + " (expected: " + columns.size() + ")");
             }
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) throws IOException {
-            return visitor.table(this);
-        }
     }
 
     /**
@@ -123,12 +84,7 @@ public sealed interface SnapshotFrame {
      * @param count the number of rows that end in this chunk
      * @param values {@code u32 length + 1 | bytes} for each row and column; a length field of 0 means NULL
      */
-    record Rows(int table, int count, ByteBuffer values) implements SnapshotFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) throws IOException {
-            return visitor.rows(this);
-        }
-    }
+    record Rows(int table, int count, ByteBuffer values) implements SnapshotFrame {}
 
     /**
      * The end of a table's rows.
@@ -136,65 +92,63 @@ public sealed interface SnapshotFrame {
      * @param table the table's id
      * @param rows the total number of rows in the table
      */
-    record TableEnd(int table, long rows) implements SnapshotFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) throws IOException {
-            return visitor.tableEnd(this);
-        }
-    }
+    record TableEnd(int table, long rows) implements SnapshotFrame {}
 
     /** The last frame of a snapshot. A snapshot without this frame is incomplete. */
-    record End(long rows) implements SnapshotFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) throws IOException {
-            return visitor.end(this);
-        }
-    }
+    record End(long rows) implements SnapshotFrame {}
 
     /** Writes {@code u8 type}, followed by the fields in order. */
     static void write(SnapshotFrame frame, DataOutputStream out) throws IOException {
-        if (frame instanceof Header header) {
-            out.writeByte(1);
-            writeStrings(out, header.family(), header.engineVersion(), header.position());
-            out.writeLong(header.estimatedBytes());
-        } else if (frame instanceof Restart restart) {
-            out.writeByte(2);
-            writeStrings(out, restart.reason());
-        } else if (frame instanceof Statement statement) {
-            out.writeByte(3);
-            writeStrings(
-                    out,
-                    statement.kind().name(),
-                    statement.name(),
-                    statement.database(),
-                    statement.sqlMode(),
-                    statement.charset(),
-                    statement.collation(),
-                    statement.sql());
-        } else if (frame instanceof Table table) {
-            out.writeByte(4);
-            out.writeInt(table.id());
-            writeStrings(out, table.database(), table.name());
-            out.writeLong(table.size().rows());
-            out.writeLong(table.size().bytes());
-            out.writeInt(table.columns().size());
-            writeStrings(out, table.columns().toArray(String[]::new));
-            writeStrings(out, table.conversions().toArray(String[]::new));
-        } else if (frame instanceof Rows rows) {
-            out.writeByte(5);
-            out.writeInt(rows.table());
-            out.writeInt(rows.count());
-            ByteBuffer values = rows.values().duplicate();
-            byte[] bytes = new byte[values.remaining()];
-            values.get(bytes);
-            out.write(bytes);
-        } else if (frame instanceof TableEnd end) {
-            out.writeByte(6);
-            out.writeInt(end.table());
-            out.writeLong(end.rows());
-        } else if (frame instanceof End end) {
-            out.writeByte(7);
-            out.writeLong(end.rows());
+        switch (frame) {
+            case Header header -> {
+                out.writeByte(1);
+                writeStrings(out, header.family(), header.engineVersion(), header.position());
+                out.writeLong(header.estimatedBytes());
+            }
+            case Restart restart -> {
+                out.writeByte(2);
+                writeStrings(out, restart.reason());
+            }
+            case Statement statement -> {
+                out.writeByte(3);
+                writeStrings(
+                        out,
+                        statement.kind().name(),
+                        statement.name(),
+                        statement.database(),
+                        statement.sqlMode(),
+                        statement.charset(),
+                        statement.collation(),
+                        statement.sql());
+            }
+            case Table table -> {
+                out.writeByte(4);
+                out.writeInt(table.id());
+                writeStrings(out, table.database(), table.name());
+                out.writeLong(table.size().rows());
+                out.writeLong(table.size().bytes());
+                out.writeInt(table.columns().size());
+                writeStrings(out, table.columns().toArray(String[]::new));
+                writeStrings(out, table.conversions().toArray(String[]::new));
+            }
+            case Rows rows -> {
+                out.writeByte(5);
+                out.writeInt(rows.table());
+                out.writeInt(rows.count());
+                ByteBuffer values = rows.values().duplicate();
+                byte[] bytes = new byte[values.remaining()];
+                values.get(bytes);
+                out.write(bytes);
+            }
+            case TableEnd end -> {
+                out.writeByte(6);
+                out.writeInt(end.table());
+                out.writeLong(end.rows());
+            }
+            case End end -> {
+                out.writeByte(7);
+                out.writeLong(end.rows());
+            }
         }
     }
 

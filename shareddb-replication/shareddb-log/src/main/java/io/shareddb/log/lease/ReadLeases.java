@@ -133,17 +133,16 @@ public final class ReadLeases {
     }
 
     public void onMessage(NodeId from, LeaseMessage message) {
-        if (message instanceof LeaseMessage.Request request) {
-            if (leading) {
-                recordRead(); // The leader's own requests measure the distances to its followers.
+        switch (message) {
+            case LeaseMessage.Request request -> {
+                if (leading) {
+                    recordRead(); // The leader's own requests measure the distances to its followers.
+                }
+                grantor.onRequest(from, request, lastIndex, commitIndex);
             }
-            grantor.onRequest(from, request, lastIndex, commitIndex);
-        } else if (message instanceof LeaseMessage.Grant grant) {
-            holder.onGrant(from, grant);
-        } else if (message instanceof LeaseMessage.Revoke) {
-            holder.onRevoke(from);
-        } else if (message instanceof LeaseMessage.Release release) {
-            grantor.onRelease(from, release);
+            case LeaseMessage.Grant grant -> holder.onGrant(from, grant);
+            case LeaseMessage.Revoke _ -> holder.onRevoke(from);
+            case LeaseMessage.Release release -> grantor.onRelease(from, release);
         }
     }
 

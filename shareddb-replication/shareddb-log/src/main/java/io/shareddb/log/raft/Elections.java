@@ -191,21 +191,10 @@ final class Elections {
         }
     }
 
-    /**
-     * Advances the clock, resets a stalled pre-vote, and makes a leader without a quorum of voters step down. Called
-     * once per heartbeat.
-     */
+    /** Advances the clock, and makes a leader without a quorum of voters step down. Called once per heartbeat. */
     void tick() {
         clock.tick(isConnectedToAwaitedNodes());
         logExtendedTimeout();
-        RaftState state = node.state();
-        if (state.role() == FOLLOWER
-                && state.preCandidateState() != null
-                && state.leader() != null
-                && node.isLeaderHeartbeatTimeoutElapsed()) {
-            // Clears the leader and the pre-vote, so the next heartbeat starts a new one.
-            node.toFollower(state.term());
-        }
         stepDownIfQuorumLost();
     }
 

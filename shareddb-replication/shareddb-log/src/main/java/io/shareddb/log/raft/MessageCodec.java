@@ -89,41 +89,47 @@ final class MessageCodec {
      * @param lastIndex the last index of this node's log, which is sent with an append failure
      */
     void write(ByteBuf out, RaftMessage message, long lastIndex) {
-        if (message instanceof AppendEntriesRequest append) {
-            out.writeByte(APPEND).writeInt(append.getTerm()).writeInt(append.getPreviousLogTerm());
-            out.writeLong(append.getPreviousLogIndex()).writeLong(append.getCommitIndex());
-            out.writeLong(append.getQuerySequenceNumber()).writeLong(append.getFlowControlSequenceNumber());
-            writeEntries(out, append.getLogEntries());
-        } else if (message instanceof AppendEntriesSuccessResponse success) {
-            out.writeByte(APPEND_SUCCESS).writeInt(success.getTerm()).writeLong(success.getLastLogIndex());
-            out.writeLong(success.getQuerySequenceNumber()).writeLong(success.getFlowControlSequenceNumber());
-        } else if (message instanceof AppendEntriesFailureResponse failure) {
-            out.writeByte(APPEND_MISMATCH).writeInt(failure.getTerm()).writeLong(failure.getExpectedNextIndex());
-            out.writeLong(failure.getQuerySequenceNumber()).writeLong(failure.getFlowControlSequenceNumber());
-            out.writeLong(lastIndex);
-        } else if (message instanceof VoteRequest vote) {
-            out.writeByte(VOTE_REQUEST)
-                    .writeInt(vote.getTerm())
-                    .writeInt(vote.getLastLogTerm())
-                    .writeLong(vote.getLastLogIndex());
-            out.writeBoolean(vote.isSticky());
-        } else if (message instanceof VoteResponse vote) {
-            out.writeByte(VOTE_RESPONSE).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
-        } else if (message instanceof PreVoteRequest vote) {
-            out.writeByte(PRE_VOTE_REQUEST)
-                    .writeInt(vote.getTerm())
-                    .writeInt(vote.getLastLogTerm())
-                    .writeLong(vote.getLastLogIndex());
-        } else if (message instanceof PreVoteResponse vote) {
-            out.writeByte(PRE_VOTE_RESPONSE).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
-        } else if (message instanceof TriggerLeaderElectionRequest transfer) {
-            out.writeByte(TAKE_OVER).writeInt(transfer.getTerm()).writeInt(transfer.getLastLogTerm());
-            out.writeLong(transfer.getLastLogIndex());
-        } else if (message instanceof InstallSnapshotRequest snapshot) {
-            out.writeByte(BEHIND).writeInt(snapshot.getTerm()).writeLong(snapshot.getSnapshotIndex());
-            out.writeLong(snapshot.getQuerySequenceNumber());
-        } else {
-            throw new IllegalArgumentException("unsupported message type: " + message.getClass());
+        switch (message) {
+            case AppendEntriesRequest append -> {
+                out.writeByte(APPEND).writeInt(append.getTerm()).writeInt(append.getPreviousLogTerm());
+                out.writeLong(append.getPreviousLogIndex()).writeLong(append.getCommitIndex());
+                out.writeLong(append.getQuerySequenceNumber()).writeLong(append.getFlowControlSequenceNumber());
+                writeEntries(out, append.getLogEntries());
+            }
+            case AppendEntriesSuccessResponse success -> {
+                out.writeByte(APPEND_SUCCESS).writeInt(success.getTerm()).writeLong(success.getLastLogIndex());
+                out.writeLong(success.getQuerySequenceNumber()).writeLong(success.getFlowControlSequenceNumber());
+            }
+            case AppendEntriesFailureResponse failure -> {
+                out.writeByte(APPEND_MISMATCH).writeInt(failure.getTerm()).writeLong(failure.getExpectedNextIndex());
+                out.writeLong(failure.getQuerySequenceNumber()).writeLong(failure.getFlowControlSequenceNumber());
+                out.writeLong(lastIndex);
+            }
+            case VoteRequest vote -> {
+                out.writeByte(VOTE_REQUEST)
+                        .writeInt(vote.getTerm())
+                        .writeInt(vote.getLastLogTerm())
+                        .writeLong(vote.getLastLogIndex());
+                out.writeBoolean(vote.isSticky());
+            }
+            case VoteResponse vote ->
+                out.writeByte(VOTE_RESPONSE).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
+            case PreVoteRequest vote ->
+                out.writeByte(PRE_VOTE_REQUEST)
+                        .writeInt(vote.getTerm())
+                        .writeInt(vote.getLastLogTerm())
+                        .writeLong(vote.getLastLogIndex());
+            case PreVoteResponse vote ->
+                out.writeByte(PRE_VOTE_RESPONSE).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
+            case TriggerLeaderElectionRequest transfer -> {
+                out.writeByte(TAKE_OVER).writeInt(transfer.getTerm()).writeInt(transfer.getLastLogTerm());
+                out.writeLong(transfer.getLastLogIndex());
+            }
+            case InstallSnapshotRequest snapshot -> {
+                out.writeByte(BEHIND).writeInt(snapshot.getTerm()).writeLong(snapshot.getSnapshotIndex());
+                out.writeLong(snapshot.getQuerySequenceNumber());
+            }
+            default -> throw new IllegalArgumentException("unsupported message type: " + message.getClass());
         }
     }
 

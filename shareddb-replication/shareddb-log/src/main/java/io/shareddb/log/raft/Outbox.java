@@ -1,7 +1,6 @@
 package io.shareddb.log.raft;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.transport.Transport;
 import io.netty.buffer.ByteBuf;
@@ -32,7 +31,6 @@ final class Outbox implements Transport {
     private final Consumer<Throwable> onFailure;
     private final List<Outgoing> buffered = new ArrayList<>();
     private @Nullable Replicator replicator;
-    private long successOffset;
     private boolean stopped;
 
     /**
@@ -63,24 +61,12 @@ final class Outbox implements Transport {
         buffered.clear();
     }
 
-    /**
-     * Sets an offset that is added to the last index of every success response, until it is reset to 0. {@code
-     * AppendRequestFilter} uses it for requests that it has trimmed.
-     */
-    void setSuccessOffset(long offset) {
-        successOffset = offset;
-    }
-
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
         if (stopped || dropFilter.test(message)) {
             return;
         }
-        RaftMessage patched = message;
-        if (successOffset > 0 && message instanceof AppendEntriesSuccessResponse success) {
-            patched = codec.withLastIndex(success, success.getLastLogIndex() + successOffset);
-        }
-        buffered.add(new Outgoing(target, patched));
+        buffered.add(new Outgoing(target, message));
     }
 
     @Override

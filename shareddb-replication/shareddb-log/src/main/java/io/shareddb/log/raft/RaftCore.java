@@ -185,7 +185,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 this::afterTask);
         outbox.setReplicator(replicator);
         this.responseFilter = new AppendResponseFilter(node, codec, leases, this::handle);
-        this.requestFilter = new AppendRequestFilter(node, codec, outbox, this::handle, this::isStopped, this::fail);
+        this.requestFilter = new AppendRequestFilter(node, codec, this::handle, this::fail);
         this.memberChanges = new MemberChanges(node);
         this.catchUp = new CatchUp(
                 node,
@@ -235,22 +235,17 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         if (stopped) {
             return;
         }
-        InboundMessage inbound = codec.read(from, frame);
-        if (inbound instanceof InboundMessage.Plain plain) {
-            onRaftMessage(plain.message());
-        } else if (inbound instanceof InboundMessage.Mismatch mismatch) {
-            responseFilter.onMismatch(mismatch.message(), mismatch.lastIndex());
-            replicator.onMismatch(mismatch.message());
-        } else if (inbound instanceof InboundMessage.Expedite request) {
-            replicator.onExpedite(new Endpoint(from), request.demand());
-        } else if (inbound instanceof InboundMessage.Lease lease) {
-            lease.message().ifPresent(message -> leases.onMessage(from, message));
-        } else if (inbound instanceof InboundMessage.Behind behind) {
-            onBehind(from, behind);
-        } else if (inbound instanceof InboundMessage.FetchRequest fetch) {
-            fetchServer.serve(from, fetch);
-        } else if (inbound instanceof InboundMessage.FetchResponse fetched) {
-            catchUp.onFetched(fetched);
+        switch (codec.read(from, frame)) {
+            case InboundMessage.Plain plain -> onRaftMessage(plain.message());
+            case InboundMessage.Mismatch mismatch -> {
+                responseFilter.onMismatch(mismatch.message(), mismatch.lastIndex());
+                replicator.onMismatch(mismatch.message());
+            }
+            case InboundMessage.Expedite request -> replicator.onExpedite(new Endpoint(from), request.demand());
+            case InboundMessage.Lease lease -> lease.message().ifPresent(message -> leases.onMessage(from, message));
+            case InboundMessage.Behind behind -> onBehind(from, behind);
+            case InboundMessage.FetchRequest fetch -> fetchServer.serve(from, fetch);
+            case InboundMessage.FetchResponse fetched -> catchUp.onFetched(fetched);
         }
         publishChanges();
     }
@@ -335,13 +330,10 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     /**
      * Responds to the notice as if it were a heartbeat, so that the leader learns that this node is alive and how far
-     * its log extends. Then starts to fetch the missing entries.
+     * its log is committed. Then starts to fetch the missing entries.
      */
     private void onBehind(NodeId from, InboundMessage.Behind behind) {
-        long commitIndex = node.state().commitIndex();
-        requestFilter.appendWithOffset(
-                commitIndex,
-                codec.append(new Endpoint(from), behind.term(), 0, 0, 0, behind.querySequenceNumber(), 0, List.of()));
+        handle(codec.append(new Endpoint(from), behind.term(), 0, 0, 0, behind.querySequenceNumber(), 0, List.of()));
         RaftState state = node.state();
         if (!stopped && state.term() == behind.term() && new Endpoint(from).equals(state.leader())) {
             catchUp.onBehind(from, behind.term(), behind.committedIndex());
@@ -527,7 +519,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         if (stopped) {
             future.completeExceptionally(closedException());
         } else {
-            memberChanges.change(change, ready, future);
+            raftThread.runTask(() -> memberChanges.change(change, ready, future));
             afterTask();
         }
     }

@@ -1,5 +1,6 @@
 package io.shareddb.log.raft;
 
+import io.microraft.exception.RaftNodeFatalException;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.state.LeadershipTransferState;
 import io.microraft.impl.task.HeartbeatTask;
@@ -71,7 +72,7 @@ final class RaftThread implements RaftNodeExecutor {
         Runnable task = inlineTask;
         inlineTask = null;
         if (task != null && !stopped) {
-            task.run();
+            runTask(task);
         }
         return result;
     }
@@ -97,7 +98,7 @@ final class RaftThread implements RaftNodeExecutor {
         if (task instanceof HeartbeatTask) { // The task schedules itself again, in every role.
             thread.schedule(() -> runHeartbeat(task), realDelay);
         } else if (task instanceof LeaderElectionTimeoutTask) {
-            electionTimer.accept(task, realDelay);
+            electionTimer.accept(() -> runTask(task), realDelay);
         } else if (task.getClass().getNestHost() == TransferLeadershipTask.class) { // The task is a lambda.
             LeadershipTransferState transfer = currentTransfer.get();
             thread.schedule(() -> retry(transfer, task), realDelay);
@@ -120,8 +121,22 @@ final class RaftThread implements RaftNodeExecutor {
 
     private void run(Runnable task) {
         if (!stopped) {
-            task.run();
+            runTask(task);
             afterTask.run();
+        }
+    }
+
+    /**
+     * Runs code that may make MicroRaft write. MicroRaft rethrows a failure of the store, which has already stopped the
+     * log and reported the cause.
+     */
+    void runTask(Runnable task) {
+        try {
+            task.run();
+        } catch (RaftNodeFatalException e) {
+            if (!stopped) {
+                throw e;
+            }
         }
     }
 }

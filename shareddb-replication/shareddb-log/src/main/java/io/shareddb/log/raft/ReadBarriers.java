@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides read indexes for linearizable reads. Log thread only.
  *
- * <p>MicroRaft lets a query join an earlier query's round even if some heartbeats of that round have already been
- * acknowledged. Those acknowledgements prove nothing about the time after the second query arrived: a new leader may
- * have been elected and committed entries since. This class therefore runs one round at a time, and barriers that
- * arrive during a round wait for the next one.
+ * <p>One query at a time runs in MicroRaft, and barriers that arrive during its round share the next one. The
+ * acknowledgements of the running round prove nothing about the time after such a barrier arrived.
  */
 final class ReadBarriers {
     private final LogThread thread;

@@ -6,7 +6,7 @@
  * {@code RaftCore} drives MicroRaft and holds the state that is needed to do so safely. {@code SegmentRaftStore}
  * persists MicroRaft's state, and {@code Outbox} and {@code MessageCodec} carry its messages.
  *
- * <p>Several classes work around faults of MicroRaft 0.7. The decision record
+ * <p>Several classes work around faults of MicroRaft 0.9. The decision record
  * {@code docs/explanation/adr/0002-microraft-core-with-our-transport-and-files.md} lists each fault with its workaround
  * and its test in {@code MicroRaftWorkaroundsTest}.
  */

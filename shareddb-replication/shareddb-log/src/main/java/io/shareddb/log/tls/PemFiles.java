@@ -1,5 +1,8 @@
 package io.shareddb.log.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -12,6 +15,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -21,18 +25,29 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /** Reads keys and certificates from PEM files. Stateless. */
 public final class PemFiles {
+    private static final Pattern CERTIFICATE_START = Pattern.compile("(?m)^-----BEGIN CERTIFICATE-----");
+
     private PemFiles() {}
 
     /**
      * Reads all certificates of a file, in file order.
      *
-     * @throws IOException if the file cannot be read or contains no certificate; the message names the file
+     * @throws IOException if the file cannot be read or lacks a valid certificate; the message names the file
      */
     public static List<X509Certificate> readCertificates(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        byte[] content = Files.readAllBytes(file);
+        try (InputStream in = new ByteArrayInputStream(content)) {
             List<X509Certificate> found = CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
                     .map(X509Certificate.class::cast)
                     .toList();
+            // The JDK skips a damaged certificate, so a file that is still being written would lose an authority.
+            if (found.size()
+                    < CERTIFICATE_START
+                            .matcher(new String(content, ISO_8859_1))
+                            .results()
+                            .count()) {
+                throw new IOException(file + " is not a certificate file: a certificate is incomplete or damaged");
+            }
             if (found.isEmpty()) {
                 throw new IOException(file + " holds no certificate (expected: PEM, BEGIN CERTIFICATE)");
             }

@@ -93,7 +93,11 @@ class MicroRaftWorkaroundsTest {
         node.forgetSent();
 
         node.receiveAppend(N2, 1, 5, last, entries(1, 6, last + 1));
+        long resumeAfter =
+                node.takeLastSent(N2, AppendEntriesSuccessResponse.class).getLastLogIndex();
+        node.receiveAppend(N2, 1, resumeAfter, last, entries(1, resumeAfter + 1, last + 1));
 
+        assertThat(resumeAfter).isEqualTo(last);
         assertThat(node.takeLastSent(N2, AppendEntriesSuccessResponse.class).getLastLogIndex())
                 .isEqualTo(last + 1);
         assertThat(node.state().lastIndex()).isEqualTo(last + 1);
@@ -108,7 +112,11 @@ class MicroRaftWorkaroundsTest {
         follower.forgetSent();
 
         follower.receiveAppend(N2, 1, 95, 100, entries(1, 96, 101));
+        long resumeAfter =
+                follower.takeLastSent(N2, AppendEntriesSuccessResponse.class).getLastLogIndex();
+        follower.receiveAppend(N2, 1, resumeAfter, 100, entries(1, resumeAfter + 1, 101));
 
+        assertThat(resumeAfter).isEqualTo(100);
         assertThat(follower.takeLastSent(N2, AppendEntriesSuccessResponse.class).getLastLogIndex())
                 .isEqualTo(101);
         assertThat(follower.state().lastIndex()).isEqualTo(101);

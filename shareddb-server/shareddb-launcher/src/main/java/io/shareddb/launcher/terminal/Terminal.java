@@ -40,14 +40,15 @@ public final class Terminal {
     }
 
     /** Asks Linux about a file descriptor. Elsewhere, Java only knows whether both input and output are terminals. */
-    @SuppressWarnings("SystemConsoleNull") // Java 17 lacks Console.isTerminal.
     private static boolean isTerminal(String descriptor) {
         try {
             return Files.readSymbolicLink(Path.of("/proc/self/fd", descriptor))
                     .toString()
                     .matches("/dev/(pts/|tty|console).*");
         } catch (IOException e) {
-            return System.console() != null;
+            return Optional.ofNullable(System.console())
+                    .filter(Console::isTerminal)
+                    .isPresent();
         }
     }
 

@@ -68,9 +68,9 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             EnginePosition position;
             try {
                 FrameApplier applier = new FrameApplier(session, tables, meter, reader, progress);
-                applier.header(header);
+                applier.apply(header);
                 while (!applier.done) {
-                    reader.read().accept(applier);
+                    applier.apply(reader.read());
                 }
                 position = applier.finish();
             } catch (IOException | SQLException | RuntimeException e) {
@@ -130,7 +130,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
     }
 
     /** Applies the frames of one load. */
-    private final class FrameApplier implements SnapshotFrame.Visitor<Boolean> {
+    private final class FrameApplier {
         private final AdminSession session;
         private final ParallelTableLoader tables;
         private final ProgressMeter meter;
@@ -159,8 +159,19 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             session.connection().setAutoCommit(false);
         }
 
-        @Override
-        public Boolean header(SnapshotFrame.Header header) {
+        void apply(SnapshotFrame frame) throws IOException {
+            switch (frame) {
+                case SnapshotFrame.Header header -> header(header);
+                case SnapshotFrame.Restart restart -> restart(restart);
+                case SnapshotFrame.Statement statement -> statement(statement);
+                case SnapshotFrame.Table table -> table(table);
+                case SnapshotFrame.Rows batch -> rows(batch);
+                case SnapshotFrame.TableEnd end -> tables.end(end);
+                case SnapshotFrame.End end -> end(end);
+            }
+        }
+
+        private void header(SnapshotFrame.Header header) {
             position = dialect.position(header.position());
             meter.begin(header.estimatedBytes());
             receivedRows = 0;
@@ -172,55 +183,38 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             }
             dialect.clear(session);
             session.execute("COMMIT"); // Other connections load the rows.
-            return true;
         }
 
-        @Override
-        public Boolean restart(SnapshotFrame.Restart restart) throws IOException {
+        private void restart(SnapshotFrame.Restart restart) throws IOException {
             log.info("the donor restarted the copy: reason={}", restart.reason());
             tables.cancelAll();
-            return true;
         }
 
-        @Override
-        public Boolean statement(SnapshotFrame.Statement statement) throws IOException {
+        private void statement(SnapshotFrame.Statement statement) throws IOException {
             tables.await();
             ddlExecutor.submit(statement);
-            return true;
         }
 
-        @Override
-        public Boolean table(SnapshotFrame.Table table) throws IOException {
+        private void table(SnapshotFrame.Table table) throws IOException {
             session.execute("COMMIT"); // Makes the created objects visible to other connections.
             report(table.database() + "." + table.name());
             tables.begin(table);
-            return true;
         }
 
-        @Override
-        public Boolean rows(SnapshotFrame.Rows batch) throws IOException {
+        private void rows(SnapshotFrame.Rows batch) throws IOException {
             tables.rows(batch);
             receivedRows += batch.count();
             if (reader.uncompressedBytes() - reportedBytes >= REPORT_INTERVAL_BYTES) {
                 report(phase);
             }
-            return true;
         }
 
-        @Override
-        public Boolean tableEnd(SnapshotFrame.TableEnd end) throws IOException {
-            tables.end(end);
-            return true;
-        }
-
-        @Override
-        public Boolean end(SnapshotFrame.End end) throws IOException {
+        private void end(SnapshotFrame.End end) throws IOException {
             if (end.rows() != receivedRows) {
                 throw new SnapshotFormatException(
                         "snapshot has " + receivedRows + " rows (expected: " + end.rows() + ")");
             }
             done = true;
-            return true;
         }
 
         EnginePosition finish() throws IOException, SQLException {

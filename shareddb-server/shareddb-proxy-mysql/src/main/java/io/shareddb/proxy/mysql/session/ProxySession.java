@@ -346,41 +346,40 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     }
 
     private void run(Plan plan) {
-        if (plan instanceof Plan.Forward forward) {
-            // A pool resets its settings after a commit, and an error there would look like a failed commit.
-            boolean isWork = forward.command().runsStatement()
-                    && forward.command().statement().kind() != Statement.Kind.SET;
-            if (isWork && endIfDismissed(false)) {
-                forward.command().release();
-            } else {
-                executor.start(forward.command());
+        switch (plan) {
+            case Plan.Forward forward -> {
+                // A pool resets its settings after a commit, and an error there would look like a failed commit.
+                boolean isWork = forward.command().runsStatement()
+                        && forward.command().statement().kind() != Statement.Kind.SET;
+                if (isWork && endIfDismissed(false)) {
+                    forward.command().release();
+                } else {
+                    executor.start(forward.command());
+                }
             }
-        } else if (plan instanceof Plan.Local local) {
-            Diagnostics.onOwnStatement(session);
-            local.reply().sendTo(session);
-        } else if (plan instanceof Plan.Silent) {
-            client.finish();
-        } else if (plan instanceof Plan.Deferred deferred) {
-            runLater(deferred.plan().toCompletableFuture());
-        } else if (plan instanceof Plan.Ask ask) {
-            executor.start(new Request.ProxyQuery(
-                    Statement.of(Statement.Kind.READ, Statement.Target.LEADER),
-                    ask.sql(),
-                    result -> run(result.error()
-                            .map(Plan::reject)
-                            .orElseGet(() -> ask.next().apply(result)))));
-        } else if (plan instanceof Plan.ComputeKill computed) {
-            kill(computed.kill());
-        } else if (plan instanceof Plan.ReceiveLong text) {
-            executor.receiveLong(text.command(), text.textOffset(), text.check());
-        } else if (plan instanceof Plan.Reject reject) {
-            switch (reject.mode()) {
-                case NOW -> client.reply(reject.error());
-                case WHEN_RECEIVED -> executor.active().refuseWhenSent(reject.error());
-                case AND_CLOSE -> client.refuseAndClose(reject.error());
+            case Plan.Local local -> {
+                Diagnostics.onOwnStatement(session);
+                local.reply().sendTo(session);
             }
-        } else {
-            throw new IllegalStateException("unknown plan: " + plan);
+            case Plan.Silent _ -> client.finish();
+            case Plan.Deferred deferred -> runLater(deferred.plan().toCompletableFuture());
+            case Plan.Ask ask ->
+                executor.start(new Request.ProxyQuery(
+                        Statement.of(Statement.Kind.READ, Statement.Target.LEADER),
+                        ask.sql(),
+                        result -> run(result.error()
+                                .map(Plan::reject)
+                                .orElseGet(() -> ask.next().apply(result)))));
+            case Plan.ComputeKill computed -> kill(computed.kill());
+            case Plan.ReceiveLong text -> executor.receiveLong(text.command(), text.textOffset(), text.check());
+            case Plan.Reject reject -> {
+                switch (reject.mode()) {
+                    case NOW -> client.reply(reject.error());
+                    case WHEN_RECEIVED -> executor.active().refuseWhenSent(reject.error());
+                    case AND_CLOSE -> client.refuseAndClose(reject.error());
+                }
+            }
+            default -> throw new IllegalStateException("unknown plan: " + plan);
         }
     }
 
