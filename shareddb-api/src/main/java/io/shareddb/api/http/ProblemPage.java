@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProblemPage {
     static final String MEDIA_TYPE = "text/html; charset=utf-8";
 
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String PAGE = """
             <!doctype html>
             <html lang="en">

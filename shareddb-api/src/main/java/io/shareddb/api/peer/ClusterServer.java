@@ -125,7 +125,7 @@ public final class ClusterServer implements AutoCloseable {
                         "POST",
                         "/v1/fence",
                         exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.writeFence())))
-                .blocking("POST", "/v1/candidate", operation(String.class, unused -> service.candidate()))
+                .blocking("POST", "/v1/candidate", operation(String.class, _ -> service.candidate()))
                 .blocking("POST", "/v1/promote", operation(RecoveryPlan.class, service::promote))
                 .blocking("POST", "/v1/management", this::handleManagement)
                 .blocking("GET", "/v1/snapshot", this::sendSnapshot)

@@ -136,7 +136,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
         watches.add(connection);
         int renewals = renewals();
         // The socket's timeouts do not cover the lookup of the host name.
-        var unused = answered.orTimeout(silenceTimeout.toMillis(), TimeUnit.MILLISECONDS)
+        var _ = answered.orTimeout(silenceTimeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((result, failure) -> {
                     if (failure != null) {
                         ended.completeExceptionally(timedOut(address));

@@ -57,8 +57,7 @@ public final class FluxInstances implements AutoCloseable {
     public static FluxInstances start(URI api, String application, Duration period) {
         String base = api.toString().endsWith("/") ? api.toString() : api + "/";
         FluxInstances instances = new FluxInstances(URI.create(base).resolve("apps/location/" + application));
-        var unused =
-                instances.executor.scheduleWithFixedDelay(instances::poll, 0, period.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = instances.executor.scheduleWithFixedDelay(instances::poll, 0, period.toMillis(), TimeUnit.MILLISECONDS);
         return instances;
     }
 

@@ -173,7 +173,7 @@ public final class MembershipManager {
                     return report;
                 })
                 .thenCompose(report -> removePredecessor(joining, report.found()))
-                .thenCompose(unused -> {
+                .thenCompose(_ -> {
                     directory.addJoining(joining);
                     log.info("{} joins as {}", joining.describe(), joining.kind());
                     return applyChange(Kind.ADD, joining.id());
@@ -242,7 +242,7 @@ public final class MembershipManager {
                     return refuse(former.describe() + " was reachable a moment ago and is being checked again");
                 }
                 log.info("{} replaces {}, which is removed", joining.describe(), former.id());
-                return applyChange(Kind.REMOVE, former.id()).thenAccept(unused -> {});
+                return applyChange(Kind.REMOVE, former.id()).thenAccept(_ -> {});
             }
         }
         return CompletableFuture.completedFuture(null);
@@ -380,7 +380,7 @@ public final class MembershipManager {
         MemberChange change =
                 new MemberChange(kind, node, current.get().committedMembers().index());
         CompletionStage<Void> prepared = beforeChange.apply(change);
-        return prepared.thenCompose(unused -> raftLog.changeMembers(change)).handle((members, failure) -> {
+        return prepared.thenCompose(_ -> raftLog.changeMembers(change)).handle((members, failure) -> {
             if (failure != null) {
                 Throwable cause = Failures.unwrap(failure);
                 throw cause instanceof AppendException || cause instanceof IllegalArgumentException

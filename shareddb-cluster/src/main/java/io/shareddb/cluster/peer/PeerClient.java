@@ -22,7 +22,7 @@ public interface PeerClient {
      */
     default CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
         return fetchReport(address).thenAccept(report -> {
-            boolean unused = listener.test(report); // The watch ends in either case.
+            var _ = listener.test(report); // The watch ends in either case.
         });
     }
 

@@ -131,7 +131,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                         onReport(address, report);
                         return shouldWatch(address);
                     })
-                    .whenComplete((unused, failure) -> onRequestEnded(address, null, failure));
+                    .whenComplete((_, failure) -> onRequestEnded(address, null, failure));
         } else {
             client.fetchReport(address).whenComplete((report, failure) -> onRequestEnded(address, report, failure));
         }

@@ -124,7 +124,7 @@ public final class LogReplacement {
         NodeId selfId = localNode.id();
         removalClient
                 .remove(leader.get().member().clusterAddress(), new RemoveRequest(selfId.value(), false, reason.get()))
-                .whenComplete((unused, failure) -> {
+                .whenComplete((_, failure) -> {
                     requestInFlight.set(false);
                     if (failure == null) {
                         onRemoved();

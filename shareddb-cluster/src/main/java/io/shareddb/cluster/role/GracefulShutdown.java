@@ -58,7 +58,7 @@ final class GracefulShutdown {
                     .clients()
                     .dismiss(context.settings().switchoverWait())
                     .toCompletableFuture();
-            var unused = dismissal.thenRun(context.wake());
+            var _ = dismissal.thenRun(context.wake());
         }
         if (hasLog && !dismissal.isDone() && !leadsTheLog()) {
             return false; // The proxy forwards the last statements of its clients to the leader.

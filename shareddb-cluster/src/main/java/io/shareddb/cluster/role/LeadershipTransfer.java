@@ -72,7 +72,7 @@ final class LeadershipTransfer {
         context.dependencies()
                 .log()
                 .transferLeadership(to, context.settings().transferTimeout())
-                .whenComplete((unused, failure) -> context.executor().execute(() -> {
+                .whenComplete((_, failure) -> context.executor().execute(() -> {
                     pending = false;
                     if (failure != null) {
                         log.info("{} did not take leadership: {}", to, FailureText.of(failure));

@@ -346,7 +346,7 @@ public final class NodeRole extends Role {
         CompletableFuture<Void> recorded = new CompletableFuture<>();
         executor.execute(() -> {
             if (supervisor.isReady()) {
-                variables.record(supervisor.relayEngine()).whenComplete((unused, failure) -> {
+                variables.record(supervisor.relayEngine()).whenComplete((_, failure) -> {
                     if (failure == null) {
                         recorded.complete(null);
                     } else {

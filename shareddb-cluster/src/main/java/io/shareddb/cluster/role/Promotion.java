@@ -149,7 +149,7 @@ final class Promotion {
                 CompletableFuture<Void> opening = session.openEpoch().toCompletableFuture();
                 // Keep this future rather than the dependent stage, which is not yet done when the role wakes.
                 epochOpened = opening;
-                var unused = opening.whenComplete((result, failure) -> wake.run());
+                var _ = opening.whenComplete((result, failure) -> wake.run());
                 nextStep = Step.AWAIT_EPOCH;
             }
             case AWAIT_EPOCH -> {
@@ -167,8 +167,7 @@ final class Promotion {
             case AWAIT_CAPTURED -> {
                 CommitPoint committed = dependencies.history().committed();
                 if (!isFullyCommitted(engine.state(), committed)) {
-                    var unused =
-                            dependencies.history().whenSeq(committed.seq() + 1).thenRun(wake);
+                    var _ = dependencies.history().whenSeq(committed.seq() + 1).thenRun(wake);
                     return false;
                 }
                 nextStep = Step.OPEN_FOR_WRITES;

@@ -60,7 +60,7 @@ record RoleContext(
 
     /** Runs {@code job} on a worker thread, and then {@code callback} on the role thread. */
     void runBlocking(Runnable job, EngineSupervisor.JobCallback callback) {
-        executor.runBlocking(Executors.callable(job), (unused, failure) -> callback.onComplete(failure));
+        executor.runBlocking(Executors.callable(job), (_, failure) -> callback.onComplete(failure));
     }
 
     BackOff newBackOff() {

@@ -179,7 +179,7 @@ final class Switchover {
         } else {
             begin(target, requestedMode, SWITCHOVER_PATIENCE);
         }
-        var unused = result.whenComplete((leader, failure) -> {
+        var _ = result.whenComplete((leader, failure) -> {
             if (failure == null) {
                 completion.complete(leader);
             } else {

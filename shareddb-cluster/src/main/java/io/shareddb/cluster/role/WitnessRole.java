@@ -214,7 +214,7 @@ public final class WitnessRole extends Role {
         dependencies
                 .log()
                 .transferLeadership(target, settings.transferTimeout())
-                .whenComplete((unused, failure) -> executor.execute(() -> onTransferFinished(target, failure)));
+                .whenComplete((_, failure) -> executor.execute(() -> onTransferFinished(target, failure)));
     }
 
     private void onTransferFinished(NodeId target, @Nullable Throwable failure) {

@@ -156,7 +156,7 @@ class BusySuccessorTest {
         node.report("c", NodeState.FOLLOWING, 1, Condition.LOGINS_FAIL);
         node.peerHasApplied = position -> true;
         node.report("b", NodeState.STALLED, 0);
-        var unused = node.role.stop(PATIENCE);
+        var _ = node.role.stop(PATIENCE);
         assertKeepsServingFor(Duration.ofMinutes(1));
     }
 

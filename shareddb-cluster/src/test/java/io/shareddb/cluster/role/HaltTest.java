@@ -126,7 +126,7 @@ class HaltTest {
         node.report("0", NodeState.STALLED, 1);
         node.start();
         assertKeepsItsData();
-        var unused = node.role.reseed("a test");
+        var _ = node.role.reseed("a test");
         assertRecovers();
     }
 

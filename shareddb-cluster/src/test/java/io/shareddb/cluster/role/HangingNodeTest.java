@@ -252,7 +252,7 @@ class HangingNodeTest {
     void stoppingLeaderDoesNotWaitForAnEngineThatHangs() {
         lead();
         node.peerHasApplied = position -> false;
-        var unused = node.role.stop(Duration.ofMinutes(5));
+        var _ = node.role.stop(Duration.ofMinutes(5));
         node.engine.unresponsive = true;
 
         run(7);

@@ -294,7 +294,7 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
         begin(Cause.REQUEST);
         executor.advance(MOMENT);
         markers.get(0).complete(1L);
-        var unused = role.stop(Duration.ZERO);
+        var _ = role.stop(Duration.ZERO);
         assertRefused(role.reseed("a test"), "starts or stops");
     }
 
@@ -319,7 +319,7 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
     private void begin(Cause cause) {
         switch (cause) {
             case REQUEST -> {
-                var unused = role.reseed("a test");
+                var _ = role.reseed("a test");
             }
             case LOST_FILES -> engine.loseFiles();
             case FAILED_STARTS -> engine.corrupt();

@@ -228,7 +228,7 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
         lead();
         engine.othersCatchUp = false;
         if (stops) {
-            var unused = role.stop(Duration.ofMinutes(10));
+            var _ = role.stop(Duration.ofMinutes(10));
         } else {
             role.drain(true);
         }

@@ -151,7 +151,7 @@ class ReseedingTest {
     void requestIsRefusedOnAStoppingNode() {
         node.addDonor(2);
         node.start();
-        var unused = node.role.stop(Duration.ZERO);
+        var _ = node.role.stop(Duration.ZERO);
         assertRefused("is stopping");
     }
 

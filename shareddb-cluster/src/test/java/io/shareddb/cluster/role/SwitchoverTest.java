@@ -118,7 +118,7 @@ class SwitchoverTest {
         assertThat(view().reason()).startsWith("switches over when clients have finished their transactions");
 
         if (forced) {
-            var unused = transferLeadership(true);
+            var _ = transferLeadership(true);
         } else {
             node.activity = List.of();
         }
@@ -145,7 +145,7 @@ class SwitchoverTest {
         lead();
         node.activity = RECENT_TRANSACTION;
         if (stops) {
-            var unused = node.role.stop(Duration.ofMinutes(10));
+            var _ = node.role.stop(Duration.ofMinutes(10));
         } else {
             node.role.drain(true);
         }

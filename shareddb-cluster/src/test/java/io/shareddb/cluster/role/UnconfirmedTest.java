@@ -83,7 +83,7 @@ class UnconfirmedTest {
     @Test
     void reseedTakesACopyAlthoughTheHistoryIsShort() {
         node.report("c", NodeState.LEADING, 2);
-        var unused = node.role.reseed("a test");
+        var _ = node.role.reseed("a test");
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("load");
     }

@@ -303,7 +303,7 @@ final class ClusterSimulation {
     private void transfer(ModelNode node) {
         if (node.isUp()) {
             trace(node.id() + " is asked to transfer leadership");
-            var unused = node.role().transferLeadership(Optional.empty(), random.nextBoolean());
+            var _ = node.role().transferLeadership(Optional.empty(), random.nextBoolean());
         }
     }
 
@@ -377,7 +377,7 @@ final class ClusterSimulation {
             boolean noVoterLost = lostNodes.stream().noneMatch(members::isVoter);
             if (noVoterLost && members.isVoter(node.id()) && members.voters().size() > 2) {
                 trace(node.id() + " is being removed");
-                var unused = leader.membership().remove(node.id(), false);
+                var _ = leader.membership().remove(node.id(), false);
             }
         });
     }

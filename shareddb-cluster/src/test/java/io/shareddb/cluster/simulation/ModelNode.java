@@ -351,7 +351,7 @@ final class ModelNode {
         if (operator != null && operator.hasJoined()) {
             environment.trace().accept(localMember.id() + " is stopped");
             operator.stopping = true;
-            var unused = operator.role.stop(Duration.ofSeconds(10)).thenRun(() -> {
+            var _ = operator.role.stop(Duration.ofSeconds(10)).thenRun(() -> {
                 if (running == operator) {
                     killOperator();
                 }
@@ -540,7 +540,7 @@ final class ModelNode {
 
         private void stepDown() {
             if (role.view().writable()) {
-                var unused = role.transferLeadership(Optional.empty(), false);
+                var _ = role.transferLeadership(Optional.empty(), false);
             }
         }
 
@@ -645,8 +645,7 @@ final class ModelNode {
                     continue; // This member is the node itself, under its former id.
                 }
                 boolean empty = !local.isRejoining();
-                var unused = peers.join(
-                                member.clusterAddress(), new JoinRequest("simulation", localMember, empty, false))
+                var _ = peers.join(member.clusterAddress(), new JoinRequest("simulation", localMember, empty, false))
                         .thenAccept(this::onJoined);
             }
             process.schedule(Duration.ofMillis(700), () -> {

@@ -43,7 +43,7 @@ class ProbedDiskTest {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (disk.poll().failure().isPresent() != expectFailure) {
             assertThat(System.nanoTime()).isLessThan(deadlineNanos);
-            boolean unused = new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS);
+            var _ = new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS);
         }
     }
 

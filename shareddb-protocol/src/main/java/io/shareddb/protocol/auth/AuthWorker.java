@@ -62,7 +62,7 @@ public final class AuthWorker {
         }
         CompletableFuture<?> last = backlog.last().whenCompleteAsync((result, failure) -> task.run(), executor);
         backlogs.put(host, new Backlog(last, backlog.size() + 1));
-        var unused = last.whenComplete((result, failure) -> finish(host));
+        var _ = last.whenComplete((result, failure) -> finish(host));
     }
 
     private synchronized void finish(Object host) {

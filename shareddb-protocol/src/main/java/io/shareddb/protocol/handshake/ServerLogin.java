@@ -269,7 +269,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
             CompletionStage<?> due = step.verdict() == AuthStep.Verdict.CONTINUE
                     ? CompletableFuture.completedFuture(step)
                     : authenticator.awaitVerdict(attempt, step.verdict() == AuthStep.Verdict.ACCEPT);
-            continueWith(ctx, due, unused -> onStep(ctx, attempt, exchange, step));
+            continueWith(ctx, due, _ -> onStep(ctx, attempt, exchange, step));
         });
     }
 
@@ -356,7 +356,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
                 next.accept(value);
             } catch (RuntimeException e) { // The stage would swallow it, and the client would wait for the timeout.
                 log.warn("the login of {} failed unexpectedly", ctx.channel().remoteAddress(), e);
-                proceed(ctx, value, e, unused -> {});
+                proceed(ctx, value, e, _ -> {});
             }
         } else if (cause instanceof SqlException refused) {
             refuse(ctx, refused.error(), refused);

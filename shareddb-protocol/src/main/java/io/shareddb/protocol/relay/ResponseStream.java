@@ -335,16 +335,10 @@ public final class ResponseStream {
             state = State.LAST_BODY;
             return true;
         }
-        switch (firstByte) {
-            case OkPacket.HEADER -> {
-                return type == ResponseType.PREPARED ? readPrepareOk(length) : readResult(length, false);
-            }
-            case ErrPacket.HEADER -> {
-                return readError(length);
-            }
-            case EofPacket.HEADER -> {
-                return readResult(length, true);
-            }
+        return switch (firstByte) {
+            case OkPacket.HEADER -> type == ResponseType.PREPARED ? readPrepareOk(length) : readResult(length, false);
+            case ErrPacket.HEADER -> readError(length);
+            case EofPacket.HEADER -> readResult(length, true);
             case Fields.NULL -> {
                 forward(length);
                 buffer.advance(remainingBodyBytes);
@@ -352,15 +346,15 @@ public final class ResponseStream {
                 awaitingFile = true;
                 emitForwarded();
                 listener.onLocalInfile();
-                return true;
+                yield true;
             }
             default -> {
                 remainingDefinitions = Fields.readLengthEncodedInt(buffer.view(HEADER_BYTES, length));
                 state = State.DEFINITIONS;
                 forward(length);
-                return true;
+                yield true;
             }
-        }
+        };
     }
 
     private boolean readRow(int length, int firstByte) {

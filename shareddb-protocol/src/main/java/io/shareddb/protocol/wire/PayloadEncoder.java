@@ -38,14 +38,11 @@ public final class PayloadEncoder extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        if (message instanceof Payload payload) {
-            ctx.write(frame(ctx.alloc(), payload, sequence), promise);
-        } else if (message instanceof Packet packet) {
-            ctx.write(packet.content(), promise);
-        } else if (message instanceof ByteBuf payload) {
-            writeParts(ctx, payload, promise);
-        } else {
-            ctx.write(message, promise);
+        switch (message) {
+            case Payload payload -> ctx.write(frame(ctx.alloc(), payload, sequence), promise);
+            case Packet packet -> ctx.write(packet.content(), promise);
+            case ByteBuf payload -> writeParts(ctx, payload, promise);
+            default -> ctx.write(message, promise);
         }
     }
 

@@ -20,8 +20,7 @@ class AuthWorkerTest {
         var unusedKey = worker.publicKey();
         tasks.remove().run();
         for (int port = 1; port <= 100; port++) {
-            var unused =
-                    worker.forClient(new InetSocketAddress("10.0.0.1", port)).decrypt(Bytes.EMPTY, nonce);
+            var _ = worker.forClient(new InetSocketAddress("10.0.0.1", port)).decrypt(Bytes.EMPTY, nonce);
         }
         var other = worker.forClient(new InetSocketAddress("10.0.0.2", 1)).decrypt(Bytes.EMPTY, nonce);
 

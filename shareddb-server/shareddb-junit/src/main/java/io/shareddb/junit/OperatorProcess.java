@@ -99,9 +99,10 @@ final class OperatorProcess implements Operator {
     private void launch(ProcessBuilder builder) throws IOException {
         Process started = builder.start();
         process = started;
-        var unused = started.onExit().thenAccept(this::onExit);
+        var _ = started.onExit().thenAccept(this::onExit);
     }
 
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     private synchronized void onExit(Process exited) {
         if (restartCommand == null || exited != process) {
             return;
@@ -119,6 +120,7 @@ final class OperatorProcess implements Operator {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     private synchronized void restart(Process exited) {
         if (restartCommand != null && exited == process) {
             try {

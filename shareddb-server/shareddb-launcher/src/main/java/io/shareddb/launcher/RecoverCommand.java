@@ -290,7 +290,7 @@ final class RecoverCommand implements Callable<Integer> {
                 throw new RecoveryException(
                         dataDirectory + " is not the data directory of a node, because it lacks " + layout.log());
             }
-            var unused = FormatFile.read(layout); // Refuses another format.
+            var _ = FormatFile.read(layout); // Refuses another format.
             openResources.push(PidFile.acquire(layout.operatorPid())::close);
             layout.prepareVolumes(); // Refuses a folder whose disk is missing.
             if (ReplicaCopy.read(new FileStateStore(layout.directory())).isPresent()

@@ -60,7 +60,7 @@ final class Supervisor {
         }
         runs.put(operator, new Run(System.nanoTime(), failures));
         try {
-            var unused = operator.start().thenAcceptAsync(code -> onExit(operator, code), executor);
+            var _ = operator.start().thenAcceptAsync(code -> onExit(operator, code), executor);
             if (failures > 0) {
                 terminal.printTimestamped(operator.node().name() + ": operator restarted (pid " + operator.pid() + ")");
             }
@@ -90,7 +90,7 @@ final class Supervisor {
         int failures = wasStable ? 1 : run.failures() + 1;
         long delaySeconds = Math.min(MAX_RESTART_DELAY.toSeconds(), 1L << Math.min(failures - 1, 10));
         terminal.printTimestamped(operator.node().name() + ": restarting in " + delaySeconds + " s");
-        var unused = executor.schedule(() -> start(operator, failures), delaySeconds, TimeUnit.SECONDS);
+        var _ = executor.schedule(() -> start(operator, failures), delaySeconds, TimeUnit.SECONDS);
     }
 
     private static String describeExit(int code) {

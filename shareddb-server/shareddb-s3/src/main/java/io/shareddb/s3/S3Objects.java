@@ -88,7 +88,7 @@ public final class S3Objects implements ObjectStore {
         @Override
         public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
             ExecutableHttpRequest prepared = http.prepareRequest(request);
-            var unused = CANCELLED.get().thenRun(prepared::abort);
+            var _ = CANCELLED.get().thenRun(prepared::abort);
             return prepared;
         }
 

@@ -39,7 +39,7 @@ public final class CoverageMain {
         Class.forName("io.shareddb.node.config.Setting"); // The first instrumented class starts JaCoCo.
         CoverageMain coverage = new CoverageMain();
         Runtime.getRuntime().addShutdownHook(new Thread(coverage::save));
-        var unused = Executors.newSingleThreadScheduledExecutor()
+        var _ = Executors.newSingleThreadScheduledExecutor()
                 .scheduleWithFixedDelay(coverage::save, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
         Class.forName("io.shareddb.launcher.Main")
                 .getMethod("main", String[].class)

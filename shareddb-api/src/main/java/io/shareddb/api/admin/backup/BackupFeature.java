@@ -164,12 +164,12 @@ public final class BackupFeature implements AutoCloseable {
 
     /** Fails with status 501 if the engine family does not support restores. */
     public void requireRestoreSupport() {
-        var unused = host.restoreEngine();
+        var _ = host.restoreEngine();
     }
 
     /** Fails with a {@link ProblemException} if this node cannot run scratch engines. */
     public void requireScratchProgram() {
-        var unused = host.scratchProgram();
+        var _ = host.scratchProgram();
     }
 
     public BackupJob.Runner jobs() {

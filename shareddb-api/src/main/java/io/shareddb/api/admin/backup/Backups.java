@@ -81,7 +81,7 @@ public final class Backups {
 
     /** Fails with a {@link ProblemException} if the engine family does not support backups. */
     public void requireSupport() {
-        var unused = host.backupEngine();
+        var _ = host.backupEngine();
     }
 
     /** Fails with a {@link ProblemException} unless the engine family can write SQL dumps. */
@@ -118,7 +118,7 @@ public final class Backups {
         try (PendingFile file = new PendingFile(request)) {
             Engine engine = host.engine().administer();
             TaskContext taskContext = new TaskContext(host.scratchDirectory(), phase -> {
-                var unused = host.engine(); // Throws if this node is about to become the leader.
+                var _ = host.engine(); // Throws if this node is about to become the leader.
                 job.report(phase, catalog.directory().directory());
             });
             // A follower learns of commits in batches, but a backup must contain every acknowledged one.

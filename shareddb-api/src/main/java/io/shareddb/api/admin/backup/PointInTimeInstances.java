@@ -209,7 +209,7 @@ final class PointInTimeInstances implements AutoCloseable {
         closed = true;
         running.keySet().forEach(this::stop);
         try {
-            boolean unused = permits.tryAcquire(MAX_ENGINES, 10, TimeUnit.SECONDS);
+            var _ = permits.tryAcquire(MAX_ENGINES, 10, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -146,7 +146,7 @@ public final class Verifications {
                 throw new IOException(response.json().path("detail").asText());
             }
         } else {
-            var unused = host.scratchProgram(); // Throws if this node cannot run one.
+            var _ = host.scratchProgram(); // Throws if this node cannot run one.
             String title = "Verify " + stored.backup().name();
             String user = BackupStarter.SCHEDULER_CALLER.name();
             operations.start(

@@ -112,7 +112,7 @@ public final class DataEndpoints implements EndpointGroup {
                 }
                 session.close(); // Requests that hold two sessions could block each other.
                 SqlConnections other = (caller, same) -> connections.openAs(account.get(), caller, same);
-                return withSession(other, options, request, (second, unused) -> {
+                return withSession(other, options, request, (second, _) -> {
                     if (dialect.prepareRowAccess(second.connection(), table).isPresent()) {
                         throw new ProblemException(Problem.conflict("the table's owner has changed; try again"));
                     }

@@ -55,7 +55,7 @@ class LoginCacheTest {
 
     private int status(InetAddress client, String user, String password) {
         try {
-            var unused = cache.authenticate(new Caller.Login(user, password), client, Freshness.CONFIRMED);
+            var _ = cache.authenticate(new Caller.Login(user, password), client, Freshness.CONFIRMED);
             return 200;
         } catch (ProblemException e) {
             return e.problem().status();
@@ -65,7 +65,7 @@ class LoginCacheTest {
     private void startSlowLogins(InetAddress client, String password) throws InterruptedException {
         for (int i = 0; i < 24; i++) {
             String user = "slow" + i;
-            var unused = statuses.submit(() -> status(client, user, password));
+            var _ = statuses.submit(() -> status(client, user, password));
         }
         checks.acquire(8);
     }
@@ -93,7 +93,7 @@ class LoginCacheTest {
             assertThat(status(CLIENT, "user" + i, "right")).isEqualTo(200);
             InetAddress guesser = new InetSocketAddress("10.0.1." + i, 0).getAddress();
             assertThat(status(guesser, "root", "wrong")).isEqualTo(401);
-            var unused = statuses.submit(() -> status(guesser, "slow", "wrong"));
+            var _ = statuses.submit(() -> status(guesser, "slow", "wrong"));
             checks.acquire(3);
             assertThat(status(guesser, "root", "wrong")).isEqualTo(429);
         }
@@ -109,7 +109,7 @@ class LoginCacheTest {
         assertThat(status(CLIENT, "outage", "right")).isEqualTo(503);
         checks.drainPermits();
         startSlowLogins(GUESSER, "wrong");
-        var unused = statuses.submit(() -> status(CLIENT, "slow", "right"));
+        var _ = statuses.submit(() -> status(CLIENT, "slow", "right"));
         checks.acquire();
 
         assertThat(status(CLIENT, "root", "right")).isEqualTo(200);

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -50,8 +49,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
     @Override
     public void schedule(Duration delay, Runnable task) {
         try {
-            ScheduledFuture<?> unused =
-                    roleThread.schedule(withErrorLogging(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = roleThread.schedule(withErrorLogging(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             log.debug("dropped a role task, because the executor is closed");
         }

@@ -47,7 +47,7 @@ public final class LeaderPreference {
         Optional<NodeId> best = log.flatMap(state -> SuccessorSelector.candidates(selfId, state, peers).stream()
                 .filter(node -> SuccessorSelector.isReady(node, peers) && !SuccessorSelector.isLagging(node, peers))
                 .filter(node -> SuccessorSelector.outranks(node, self, peers))
-                .min(Comparator.comparing((NodeId node) -> -SuccessorSelector.priority(node, peers))
+                .min(Comparator.comparingInt((NodeId node) -> -SuccessorSelector.priority(node, peers))
                         .thenComparing(Comparator.naturalOrder())));
         if (!best.equals(preferred)) {
             preferred = best;

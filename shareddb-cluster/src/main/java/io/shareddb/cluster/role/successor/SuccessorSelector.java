@@ -44,8 +44,8 @@ public final class SuccessorSelector {
                 .filter(voter -> ranks.getOrDefault(voter, 1) < 2)
                 .sorted(Comparator.comparing((NodeId voter) -> ranks.getOrDefault(voter, 1))
                         .thenComparing(voter -> isLagging(voter, peers))
-                        .thenComparing(voter -> -priority(voter, peers))
-                        .thenComparing(voter -> -log.matchIndex().getOrDefault(voter, 0L))
+                        .thenComparingInt(voter -> -priority(voter, peers))
+                        .thenComparingLong(voter -> -log.matchIndex().getOrDefault(voter, 0L))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
     }

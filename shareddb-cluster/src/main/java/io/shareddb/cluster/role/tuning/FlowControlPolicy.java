@@ -82,7 +82,7 @@ final class FlowControlPolicy {
     /** Records the progress of a node that is following. */
     void record(NodeId id, Sample sample) {
         followers.values().removeIf(follower -> follower.isOlderThan(FOLLOWER_TTL, sample.nanos()));
-        followers.computeIfAbsent(id, unused -> new Follower(id, sample)).record(sample);
+        followers.computeIfAbsent(id, _ -> new Follower(id, sample)).record(sample);
     }
 
     /** Forgets a node that has stopped following. */

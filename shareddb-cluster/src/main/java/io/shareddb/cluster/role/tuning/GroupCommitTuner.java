@@ -45,7 +45,7 @@ public final class GroupCommitTuner {
                     engine.expectWriters(rounded);
                     return rounded;
                 },
-                (unused, failure) -> {
+                (_, failure) -> {
                     updateInFlight = false;
                     if (failure != null) {
                         log.debug("cannot pass the number of writers to the engine: {}", failure.toString());

@@ -42,7 +42,7 @@ public final class VariableReplicator {
                     engine.replicateVariables();
                     return engine;
                 },
-                (unused, failure) -> {
+                (_, failure) -> {
                     syncInFlight = false;
                     if (failure != null) {
                         log.debug("cannot replicate the global variables: {}", failure.toString());
@@ -76,7 +76,7 @@ public final class VariableReplicator {
                     job.run();
                     return job;
                 },
-                (unused, failure) -> {
+                (_, failure) -> {
                     if (failure == null) {
                         result.complete(null);
                     } else {

@@ -45,7 +45,7 @@ class FlowControlTest {
     /** Returns the delays of simultaneous commits, in milliseconds. */
     private long[] delays(int commits) {
         return LongStream.range(0, commits)
-                .map(unused -> Duration.ofNanos(flowControl.reserveDelayNanos()).toMillis())
+                .map(_ -> Duration.ofNanos(flowControl.reserveDelayNanos()).toMillis())
                 .toArray();
     }
 

@@ -111,6 +111,7 @@ final class TemporalValue {
         return value;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency of the codec.
     private static String format(String pattern, Object... values) {
         return String.format(Locale.ROOT, pattern, values);
     }

@@ -80,7 +80,7 @@ public interface RestoreEngine {
             List<String> only,
             TaskContext taskContext)
             throws IOException {
-        var unused = source.load(dump, true, "", taskContext);
+        var _ = source.load(dump, true, "", taskContext);
         return manifest;
     }
 

@@ -24,7 +24,7 @@ public final class ConnectionProbe {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(request);
             // Unread bytes would turn the close into a reset, which the engine logs.
-            var unused = socket.getInputStream().read(new byte[MAX_REPLY_BYTES]);
+            var _ = socket.getInputStream().read(new byte[MAX_REPLY_BYTES]);
         }
     }
 }

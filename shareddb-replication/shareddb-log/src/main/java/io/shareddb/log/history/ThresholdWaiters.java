@@ -27,7 +27,7 @@ final class ThresholdWaiters {
     CompletableFuture<Void> whenReached(long threshold) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         Waiter waiter = add(threshold, future);
-        var unused = future.whenComplete((reached, failure) -> remove(waiter));
+        var _ = future.whenComplete((reached, failure) -> remove(waiter));
         if (value >= threshold) {
             future.complete(null); // The value may have reached the threshold while the waiter was being added.
         }

@@ -89,7 +89,7 @@ public final class SocketConnector {
     private static final class CloseOnError extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            var unused = ctx.close();
+            var _ = ctx.close();
         }
     }
 

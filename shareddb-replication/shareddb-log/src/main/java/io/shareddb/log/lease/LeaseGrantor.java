@@ -125,7 +125,7 @@ final class LeaseGrantor {
             return false;
         }
         long now = thread.nanoTime();
-        return delays.computeIfAbsent(follower, unused -> new CommitDelays(now))
+        return delays.computeIfAbsent(follower, _ -> new CommitDelays(now))
                 .admit(acknowledged.getOrDefault(follower, 0L), commitIndex, distance.get(), toQuorum.get(), now);
     }
 

@@ -20,7 +20,7 @@ final class RoundTrips {
     private final Map<NodeId, Deque<Duration>> samples = new HashMap<>();
 
     void record(NodeId node, Duration roundTrip) {
-        Deque<Duration> recent = samples.computeIfAbsent(node, unused -> new ArrayDeque<>());
+        Deque<Duration> recent = samples.computeIfAbsent(node, _ -> new ArrayDeque<>());
         recent.add(roundTrip);
         if (recent.size() > SAMPLES) {
             recent.remove();

@@ -50,6 +50,7 @@ final class AppendRequestFilter {
      * <p>A leader appends a membership change only after the previous one is committed, so a new change raises the
      * commit index to the previous change.
      */
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     private AppendEntriesRequest correct(AppendEntriesRequest request) {
         List<LogEntry> entries = entriesBeforeSecondChange(request.getLogEntries(), request.getCommitIndex());
         long commitIndex = request.getCommitIndex();

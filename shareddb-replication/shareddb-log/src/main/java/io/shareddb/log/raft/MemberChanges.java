@@ -77,7 +77,7 @@ final class MemberChanges {
         pending.removeIf(CompletableFuture::isDone);
         pending.add(future);
         OrderedFuture<Object> replicated = new OrderedFuture<>();
-        var unused = replicated.whenComplete((result, failure) -> {
+        var _ = replicated.whenComplete((result, failure) -> {
             if (failure == null) {
                 future.complete(members(node.state().committedGroupMembers()));
             } else if (failure instanceof CannotReplicateException || failure instanceof NotLeaderException) {

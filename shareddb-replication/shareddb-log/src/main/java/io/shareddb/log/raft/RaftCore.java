@@ -418,7 +418,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
         unwritten.add(append);
         pending.add(append);
-        var unused = replicated.whenComplete((value, failure) -> onAppendCompleted(append, failure));
+        var _ = replicated.whenComplete((value, failure) -> onAppendCompleted(append, failure));
     }
 
     private void onAppendRejected(PendingAppend append, Throwable cause) {
@@ -488,7 +488,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 raftThread.runInline(() -> node.transferLeadership(new Endpoint(to)));
         Transfer transfer = new Transfer(to, future);
         transfers.add(transfer);
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             if (failure != null) {
                 future.completeExceptionally(failure);
             }
@@ -583,7 +583,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         // A direct call could run inline, within the delivery.
         transport.thread().tryExecute(() -> {
             if (!stopped) {
-                var unused = node.takeSnapshot();
+                var _ = node.takeSnapshot();
             }
         });
     }
@@ -762,7 +762,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     void close() {
         if (!stopped) {
             closing = true;
-            var unused = raftThread.runInline(node::terminate);
+            var _ = raftThread.runInline(node::terminate);
             publishChanges();
             stop();
         }

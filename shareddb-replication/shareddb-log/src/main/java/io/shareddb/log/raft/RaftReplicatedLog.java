@@ -161,7 +161,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
      * @throws LogCorruptException if only part of a log exists
      */
     public void createIfAbsent() throws IOException {
-        var unused = RecoveredLog.loadOrCreateState(
+        var _ = RecoveredLog.loadOrCreateState(
                 disk, settings, TermStore.open(disk), SnapshotMetadataStore.open(disk), expectExisting);
     }
 
@@ -344,7 +344,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
 
     /** Makes a started log stop voting and acknowledging. Its entries stay readable. Idempotent; does not block. */
     public void retire() {
-        var unused = submit(new CompletableFuture<>(), RaftCore::retire);
+        var _ = submit(new CompletableFuture<>(), RaftCore::retire);
     }
 
     /** Returns the position of this node's last entry, committed or not. */

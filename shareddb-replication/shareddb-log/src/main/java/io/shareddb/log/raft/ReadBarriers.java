@@ -83,7 +83,7 @@ final class ReadBarriers {
         }
         inFlight = waiting;
         waiting = new ArrayList<>();
-        var unused = query.get().whenComplete(this::onRoundCompleted);
+        var _ = query.get().whenComplete(this::onRoundCompleted);
     }
 
     private void onRoundCompleted(@Nullable Ordered<Object> result, @Nullable Throwable failure) {

@@ -68,6 +68,7 @@ final class ReadHandles implements AutoCloseable {
         evict(name, null);
     }
 
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     private void evict(String name, @Nullable LogFile expected) throws IOException {
         synchronized (openFiles) {
             LogFile file = openFiles.get(name);

@@ -57,7 +57,7 @@ public final class MemberTunnels implements AutoCloseable {
             return opened.setFailure(new IOException("this node is stopping"));
         }
         CompletableFuture<InetSocketAddress> lookup = settings.resolver().resolve(address.get());
-        var unused = lookup.thenAcceptAsync(
+        var _ = lookup.thenAcceptAsync(
                 resolved -> {
                     if (resolved.isUnresolved()) {
                         opened.tryFailure(new UnknownHostException(resolved.getHostString()));

@@ -50,7 +50,7 @@ class EventLoopsTest {
                 .channel();
 
         loops.execute(() -> {
-            var unused = loops.shutdownGracefully(0, 5, TimeUnit.SECONDS);
+            var _ = loops.shutdownGracefully(0, 5, TimeUnit.SECONDS);
         });
         loops.terminationFuture().syncUninterruptibly();
 

@@ -101,7 +101,7 @@ class SilenceLimitTest {
 
                     @Override
                     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                        var unused = context.close();
+                        var _ = context.close();
                     }
                 })
                 .connect(address)

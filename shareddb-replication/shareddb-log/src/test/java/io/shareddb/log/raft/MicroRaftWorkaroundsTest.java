@@ -217,7 +217,7 @@ class MicroRaftWorkaroundsTest {
     @Test
     void entryAppendedDuringReadBarrierDoesNotWaitForNextHeartbeat() { // 9
         becomeLeader();
-        var unused = node.log().readBarrier();
+        var _ = node.log().readBarrier();
         node.advance(0);
         var append = node.log().append(1, payload("a")).toCompletableFuture();
 
@@ -341,7 +341,7 @@ class MicroRaftWorkaroundsTest {
     @Test
     void leaderRejectsMembershipChangeDuringTransfer() { // 15
         becomeLeader();
-        var unused = node.log().transferLeadership(N2, Duration.ofSeconds(1));
+        var _ = node.log().transferLeadership(N2, Duration.ofSeconds(1));
 
         assertThat(node.addLearner(N4)).isCompletedExceptionally();
         assertThat(node.state().members().all()).isEqualTo(VOTERS);

@@ -50,7 +50,7 @@ class ReplicatorTest {
     /** Commits entries without letting time pass, until the leader has begun to form batches. */
     private void commitUntilBatching() {
         for (int i = 0; i <= Replicator.BURST_REQUESTS; i++) {
-            var unused = append();
+            var _ = append();
             replicateToAll();
         }
     }
@@ -68,7 +68,7 @@ class ReplicatorTest {
 
     @Test
     void loneCommitReachesAllFollowersWithoutDelay() {
-        var unused = append();
+        var _ = append();
         node.acknowledge(N2, node.takeLastSent(N2, AppendEntriesRequest.class));
 
         long index = node.state().lastIndex();
@@ -82,7 +82,7 @@ class ReplicatorTest {
     void entriesArePipelinedUpToTheLimit() {
         long before = node.state().lastIndex();
         for (int i = 0; i < Replicator.MAX_IN_FLIGHT + 2; i++) {
-            var unused = append();
+            var _ = append();
         }
 
         List<AppendEntriesRequest> inFlight = sentTo(N2);
@@ -135,7 +135,7 @@ class ReplicatorTest {
         node.addWitness(N2);
         commitUntilBatching();
 
-        var unused = append();
+        var _ = append();
 
         assertThat(indexes(sentTo(N3))).containsExactly(node.state().lastIndex());
     }
@@ -144,7 +144,7 @@ class ReplicatorTest {
     void largeEntryIsNotDelayed() {
         commitUntilBatching();
 
-        var unused = append(ByteBuffer.allocate(64 << 10));
+        var _ = append(ByteBuffer.allocate(64 << 10));
 
         assertThat(indexes(sentTo(N3))).contains(node.state().lastIndex());
     }
@@ -182,7 +182,7 @@ class ReplicatorTest {
     @Test
     void leaderCanExpediteACommitToAllFollowers() {
         commitUntilBatching();
-        var unused = append();
+        var _ = append();
         node.replicateTo(N2);
 
         node.log().expedite(ReadDemand.WAITING);

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,7 +84,7 @@ final class TcpCluster implements AutoCloseable {
     }
 
     void stop(NodeId id) {
-        nodes.remove(id).log().close();
+        Objects.requireNonNull(nodes.remove(id)).log().close();
     }
 
     List<Node> nodes() {

@@ -278,7 +278,7 @@ class ReadLeaseTest {
         SimulatedNode successor = follower();
         long startNanos = time.nanos();
 
-        var unused = leader().log().transferLeadership(successor.id(), ofSeconds(1));
+        var _ = leader().log().transferLeadership(successor.id(), ofSeconds(1));
         runUntil(() -> successor.leadingTerm() > 0);
         commit();
 

@@ -193,7 +193,7 @@ final class SimulatedNode implements LogListener {
 
     void changeMembership(MemberChange.Kind kind, NodeId node) {
         long expected = log().state().members().index();
-        var unused = log().changeMembers(new MemberChange(kind, node, expected));
+        var _ = log().changeMembers(new MemberChange(kind, node, expected));
     }
 
     void checkMembers() {
@@ -216,7 +216,7 @@ final class SimulatedNode implements LogListener {
 
     void append(String text) {
         long term = leadingTerm > 0 && random.nextInt(10) > 0 ? leadingTerm : lastSeenTerm;
-        var unused = log().append(term, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
+        var _ = log().append(term, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
                 .whenComplete((position, failure) -> onAppendCompleted(text, position, failure));
     }
 
@@ -238,7 +238,7 @@ final class SimulatedNode implements LogListener {
 
     void readBarrier() {
         long acknowledged = checker.lastAcknowledgedIndex();
-        var unused = log().readBarrier()
+        var _ = log().readBarrier()
                 .whenComplete((index, failure) -> SafetyChecker.check(
                         index == null || index >= acknowledged,
                         () -> "a read barrier on " + id + " gave " + index + " after entry " + acknowledged

@@ -251,7 +251,7 @@ final class Simulation {
     private void transfer(SimulatedNode node) {
         if (node.isUp()) {
             NodeId to = ids.get(random.nextInt(ids.size()));
-            var unused = node.log().transferLeadership(to, Duration.ofSeconds(1));
+            var _ = node.log().transferLeadership(to, Duration.ofSeconds(1));
         }
     }
 

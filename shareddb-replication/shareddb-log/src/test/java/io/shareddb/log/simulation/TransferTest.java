@@ -51,7 +51,7 @@ class TransferTest {
         for (int i = 1; i <= TRANSFERS; i++) {
             SimulatedNode from = leader();
             SimulatedNode to = nodes.get((nodes.indexOf(from) + 1 + random.nextInt(2)) % nodes.size());
-            var unused = from.log().transferLeadership(to.id(), TIMEOUT);
+            var _ = from.log().transferLeadership(to.id(), TIMEOUT);
             runUntil(() -> to.leadingTerm() > 0, TIMEOUT);
             assertThat(to.leadingTerm()).as("after %d transfers", i).isEqualTo(firstTerm + i);
             runUntil(() -> false, Duration.ofMillis(550 + random.nextInt(100)));

@@ -356,6 +356,6 @@ final class ChaosRun {
     }
 
     private static void pause(Duration duration) throws InterruptedException {
-        boolean unused = new CountDownLatch(1).await(duration.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = new CountDownLatch(1).await(duration.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -107,7 +107,7 @@ final class Clients implements AutoCloseable {
 
     private void pause(Duration duration) {
         try {
-            boolean unused = stopped.await(duration.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = stopped.await(duration.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

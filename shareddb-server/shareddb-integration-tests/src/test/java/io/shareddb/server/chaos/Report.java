@@ -44,9 +44,9 @@ final class Report {
         if (onlyLeader) {
             leaderFaultMillis.add(downtime.toMillis());
         }
-        downtimeMillis.computeIfAbsent(group, unused -> new ArrayList<>()).add(downtime.toMillis());
+        downtimeMillis.computeIfAbsent(group, _ -> new ArrayList<>()).add(downtime.toMillis());
         if (!recovery.isNegative()) {
-            recoveryMillis.computeIfAbsent(group, unused -> new ArrayList<>()).add(recovery.toMillis());
+            recoveryMillis.computeIfAbsent(group, _ -> new ArrayList<>()).add(recovery.toMillis());
         }
     }
 

@@ -32,7 +32,7 @@ class InexactBackupIT {
             for (String form : List.of("files", "sql", "rows")) {
                 database.execute(OBJECTS);
                 if (form.equals("rows")) {
-                    var unused = MySqlCopies.preventFileCopies(cluster.leader());
+                    var _ = MySqlCopies.preventFileCopies(cluster.leader());
                     database.execute("CREATE TABLE shop.old (id INT PRIMARY KEY) ENGINE=MyISAM");
                 }
                 String format = form.equals("sql") ? form : "snapshot";

@@ -49,7 +49,7 @@ class BlockingReadsIT {
                 Statement stream = streaming.createStatement()) {
             Jdbc.execute(text, "SET time_zone = '+05:00'");
             List<Future<String>> repeated = List.of(LongReads.start(text), LongReads.start(prepared));
-            var unused = LongReads.start(abandoned);
+            var _ = LongReads.start(abandoned);
             stream.setFetchSize(Integer.MIN_VALUE);
             ResultSet rows = stream.executeQuery("SELECT REPEAT('x', 100000), SLEEP(IF(id = 2, seconds, 0)) FROM t");
             LongReads.awaitSleeping(follower, 4);

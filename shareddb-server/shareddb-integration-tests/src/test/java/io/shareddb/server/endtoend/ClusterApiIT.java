@@ -99,7 +99,7 @@ class ClusterApiIT {
                     .build();
             body = LocalClient.send(HTTP, request, HttpResponse.BodyHandlers.ofLines())
                     .body();
-            var unused = CompletableFuture.runAsync(() -> body.forEach(lines::add));
+            var _ = CompletableFuture.runAsync(() -> body.forEach(lines::add));
         }
 
         void await(String text) {

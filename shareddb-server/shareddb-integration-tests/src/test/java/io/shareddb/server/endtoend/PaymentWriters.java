@@ -83,7 +83,7 @@ final class PaymentWriters implements AutoCloseable {
 
     private void pause(int millis) {
         try {
-            boolean unused = stopped.await(millis, TimeUnit.MILLISECONDS);
+            var _ = stopped.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -138,7 +138,7 @@ public final class RowWriters implements AutoCloseable {
 
     private void pause() {
         try {
-            boolean unused = stopped.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = stopped.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

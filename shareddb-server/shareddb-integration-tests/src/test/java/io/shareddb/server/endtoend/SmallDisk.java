@@ -72,7 +72,7 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Unmounts any file system that a killed test run left mounted on {@code path}. */
     public static void unmountLeftover(Path path) {
-        boolean unused = Files.isDirectory(path) && Processes.tryRun("umount", path.toString());
+        var _ = Files.isDirectory(path) && Processes.tryRun("umount", path.toString());
     }
 
     Path path() {
@@ -85,7 +85,7 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Fills all free space with a filler file. */
     public void fill() throws IOException {
-        boolean unused =
+        var _ =
                 // Allocates most of the space in one step.
                 Processes.tryRun(
                         "fallocate",

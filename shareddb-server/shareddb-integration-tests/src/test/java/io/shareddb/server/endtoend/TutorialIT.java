@@ -35,6 +35,7 @@ class TutorialIT {
     private static final List<String> CLIENT_PORTS = List.of("5433", "5434", "5435", "27018", "27019", "27020");
 
     /** Carries the variables from one block to the next, as one terminal would. */
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String SHELL_TEMPLATE =
             "set -aeo pipefail; [ ! -f variables ] || . ./variables\n%s\nexport -p >variables";
 

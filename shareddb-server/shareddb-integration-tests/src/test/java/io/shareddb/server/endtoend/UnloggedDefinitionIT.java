@@ -143,9 +143,7 @@ class UnloggedDefinitionIT {
             }
             node.kill();
             killEngine.run();
-            assertThat(ddlResult
-                            .handle((unused, failure) -> failure != null)
-                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(ddlResult.handle((_, failure) -> failure != null).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("the DDL statement was not acknowledged to the client")
                     .isTrue();
         }

@@ -60,7 +60,7 @@ enum FuzzTarget {
         void parse(ByteBuf in) {
             int kind = Fields.readInt1(in);
             Capabilities capabilities = new Capabilities(Fields.readInt8(in));
-            Object unused = switch (kind) {
+            var _ = switch (kind) {
                 case 0 -> LoginPacket.read(in);
                 case 1 -> Greeting.read(in);
                 case 2 -> OkPacket.read(in, capabilities);
@@ -104,7 +104,7 @@ enum FuzzTarget {
     BINLOG {
         @Override
         void parse(ByteBuf in) {
-            Object unused = switch (Fields.readInt1(in)) {
+            Object _ = switch (Fields.readInt1(in)) {
                 case 0 -> FormatDescriptionEvent.read(in);
                 case 1 -> MariaDbGtidEvent.read(in, Checksum.NONE);
                 case 2 -> MariaDbGtidListEvent.read(in, Checksum.NONE);

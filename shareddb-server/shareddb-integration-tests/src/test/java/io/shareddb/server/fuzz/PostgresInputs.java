@@ -55,7 +55,7 @@ final class PostgresInputs {
                 : new Md5Challenge("md5", RANDOM);
         for (Message message = Message.poll(in, 1 << 16); message != null; message = Message.poll(in, 1 << 16)) {
             ByteBuf body = message.body();
-            Object unused = switch (message.type()) {
+            var _ = switch (message.type()) {
                 case 'p' ->
                     assertThat(challenge.onAnswer(body, Unpooled.buffer())).isNotEqualTo(Challenge.Verdict.ACCEPTED);
                 case 'N' -> ErrorResponse.read(body);
@@ -80,7 +80,7 @@ final class PostgresInputs {
         CatalogEffects catalog = new CatalogEffects.Builder()
                 .add(new StoredCode(text, StoredCode.Use.CALL, text))
                 .build();
-        Object unused = List.of(catalog.of(statement), Digest.of(text, syntax.backslashEscapes()));
+        var _ = List.of(catalog.of(statement), Digest.of(text, syntax.backslashEscapes()));
         // The proxy puts these names into a query of its own.
         assertThat(String.join("", statement.customSettings())).doesNotContain("'", "\\");
     }

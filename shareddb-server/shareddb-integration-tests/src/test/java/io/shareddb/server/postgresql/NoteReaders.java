@@ -23,8 +23,7 @@ final class NoteReaders implements AutoCloseable {
         List<TestNode> nodes = notes.cluster().nodes();
         executor = Executors.newScheduledThreadPool(nodes.size());
         for (TestNode node : nodes) {
-            var unused =
-                    executor.scheduleWithFixedDelay(() -> read(notes, node), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = executor.scheduleWithFixedDelay(() -> read(notes, node), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

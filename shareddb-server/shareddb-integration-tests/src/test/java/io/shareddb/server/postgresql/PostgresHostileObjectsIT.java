@@ -19,6 +19,7 @@ class PostgresHostileObjectsIT extends HostileObjectsContract {
     private static final String AWKWARD_NAME = "planted'\"\\ $$;\nSELECT alarm();-- ?";
 
     /** Code can undo {@code SET ROLE}, so the alarm also checks the role that has logged in. */
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String OBJECTS = """
             CREATE FUNCTION alarm() RETURNS boolean IMMUTABLE LANGUAGE plpgsql SET search_path = pg_catalog AS $$ BEGIN
               IF current_user <> 'intruder' OR session_user <> 'intruder' THEN RAISE USING MESSAGE = %1$s; END IF;

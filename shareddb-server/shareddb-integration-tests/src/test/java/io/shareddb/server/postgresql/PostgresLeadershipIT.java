@@ -117,7 +117,7 @@ class PostgresLeadershipIT {
             followers.forEach(Processes::suspend);
             try {
                 if (exposure.equals("TABLE stop")) {
-                    var unused = notes.addUnacknowledged(leader, writer, "unconfirmed");
+                    var _ = notes.addUnacknowledged(leader, writer, "unconfirmed");
                 }
                 exposer.send(exposure);
                 Poll.until(

@@ -96,7 +96,7 @@ class PostgresLogicalIT {
             readUntil(stream, "'acknowledged'");
             followers.forEach(node -> Processes.suspend(node.operatorPid()));
             try {
-                var unused = notes.addUnacknowledged(leader, writer, "unacknowledged");
+                var _ = notes.addUnacknowledged(leader, writer, "unacknowledged");
                 assertThatThrownBy(() -> readUntil(stream, "'unacknowledged'")).isInstanceOf(SQLException.class);
             } finally {
                 followers.forEach(node -> Processes.resume(node.operatorPid()));

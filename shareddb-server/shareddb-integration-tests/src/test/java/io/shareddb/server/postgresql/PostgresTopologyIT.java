@@ -106,7 +106,7 @@ class PostgresTopologyIT {
 
             try (Connection engine = node.connectSuperuser(DATABASE)) {
                 Processes.suspend(node.operatorPid());
-                var unused = new Notes(cluster, DATABASE).addUnacknowledged(node, engine, "tail");
+                var _ = new Notes(cluster, DATABASE).addUnacknowledged(node, engine, "tail");
                 node.kill();
             }
             node.start();

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CommandsIT {
     /** The capability sets of different kinds of clients. */
     @SuppressWarnings("ImmutableEnumChecker") // Capabilities is a record that holds only a number.
-    private enum ClientProfile {
+    enum ClientProfile {
         OLD(Capabilities.NONE),
         DEPRECATE_EOF(Capabilities.of(Capability.DEPRECATE_EOF)),
         ATTRIBUTES(Capabilities.of(Capability.DEPRECATE_EOF, Capability.QUERY_ATTRIBUTES)),

@@ -178,7 +178,7 @@ class LostStateIT {
     private Connection connectWithKnownPrograms(String options) throws SQLException {
         StoredPrograms programs = programsReadableWhen(new AtomicBoolean(true));
         follower.cluster.usePrograms(programs);
-        var unused = programs.refresh();
+        var _ = programs.refresh();
         TestProxy.eventually(() -> !programs.isStale());
         // By default, the driver would replace the counts with a query before each write.
         return follower.connect("&useLocalSessionState=true" + options);
@@ -480,7 +480,7 @@ class LostStateIT {
     void stateThatTheEngineDoesNotAnnounceIsReportedAsLost(String body, String sql) throws Exception {
         engine.execute("CREATE OR REPLACE PROCEDURE test.p() BEGIN " + body + "; END");
         try (Connection connection = follower.connect("&allowMultiQueries=true")) {
-            var unused = catchThrowable(() -> run(connection, sql));
+            var _ = catchThrowable(() -> run(connection, sql));
             changeLeader();
 
             assertThatThrownBy(() -> run(connection, UPSERT)).hasMessageContaining("lost state");

@@ -56,7 +56,7 @@ class MariaDbConnectorIT {
     private static TestProxy follower;
 
     /** The node that a client connects to, with the driver options. */
-    private record ConnectionTarget(String name, TestProxy proxy, String options) {
+    record ConnectionTarget(String name, TestProxy proxy, String options) {
         Connection connect() throws SQLException {
             return MariaDbConnectorIT.connect(proxy, options);
         }

@@ -276,16 +276,15 @@ final class MySqlSessions implements SessionFamily {
         }
 
         private List<String> useStatement(String[] words) throws Exception {
-            switch (words[0]) {
+            return switch (words[0]) {
                 case "\\data" -> {
                     hasLongData = true;
                     Bytes data = Bytes.of(new byte[Integer.parseInt(words[1])]);
                     session.send(new StatementCommand.ComStmtSendLongData(statement, 0, data));
-                    return List.of();
+                    yield List.of();
                 }
-                case "\\fetch" -> {
-                    return hasCursor ? session.request(new StatementCommand.ComStmtFetch(statement, 1)) : List.of();
-                }
+                case "\\fetch" ->
+                    hasCursor ? session.request(new StatementCommand.ComStmtFetch(statement, 1)) : List.of();
                 default -> {
                     // MySQL sends no complete answer if a statement that has had a cursor runs without one.
                     opens |= words[0].equals("\\open");
@@ -293,9 +292,9 @@ final class MySqlSessions implements SessionFamily {
                             statement, opens ? 1 : 0, 1, hasLongData ? LONG_PARAMETER : Bytes.EMPTY));
                     hasCursor = opens && claimOf(answer) == Claim.ANSWERED;
                     statement = hasLongData ? 0 : statement;
-                    return answer;
+                    yield answer;
                 }
-            }
+            };
         }
 
         @Override

@@ -97,7 +97,7 @@ public final class RawClient implements AutoCloseable {
         client.capabilities = withLoginCapabilities(requested).and(offer.capabilities());
         ClientExchange exchange = newExchange(account, String.valueOf(offer.authMethod()), offer.nonce());
         client.sendLoginPacket(account, exchange, database, attributes);
-        String unused = client.finishLogin(account, 2, exchange);
+        var _ = client.finishLogin(account, 2, exchange);
         return client;
     }
 
@@ -187,10 +187,10 @@ public final class RawClient implements AutoCloseable {
     void changeUserWithWrongResponse(boolean answerChallenge) throws IOException {
         Bytes wrong = NativePassword.computeResponse("wrong", greeting().nonce());
         if (answerChallenge) {
-            String unused = changeUser(45, NativePassword.NAME, wrong);
+            var _ = changeUser(45, NativePassword.NAME, wrong);
         } else {
             sendCommand(CommandCode.CHANGE_USER, changeUserBody(45, NativePassword.NAME, wrong));
-            ReceivedPacket unused = receive();
+            var _ = receive();
         }
     }
 

@@ -174,47 +174,43 @@ final class ResponseRecorder implements AutoCloseable {
     }
 
     private String format(ResponsePart part, ByteBuf payload) {
-        switch (part) {
+        return switch (part) {
             case OK, ROWS_END -> {
                 OkPacket ok = OkPacket.readEnd(payload, client.capabilities());
                 warnings |= ok.warnings() > 0;
-                return part + " " + format(ok);
+                yield part + " " + format(ok);
             }
             case ERROR -> {
                 ErrPacket error = ErrPacket.read(payload);
                 warnings = true;
-                return "ERROR " + error.number() + " " + error.sqlState() + " " + error.message();
+                yield "ERROR " + error.number() + " " + error.sqlState() + " " + error.message();
             }
             case PREPARED -> {
                 PrepareOk prepareOk = PrepareOk.read(payload);
                 prepared = prepareOk;
-                return "PREPARED columns=" + prepareOk.columns() + " parameters=" + prepareOk.parameters()
-                        + " warnings=" + prepareOk.warnings();
+                yield "PREPARED columns=" + prepareOk.columns() + " parameters=" + prepareOk.parameters() + " warnings="
+                        + prepareOk.warnings();
             }
             case DEFINITION -> {
                 ColumnDefinition column = ColumnDefinition.read(payload, client.capabilities());
                 String line =
                         column.toString().replace("flags=" + column.flags(), "flags=" + (column.flags() & ~KEY_FLAGS));
                 // MySQL returns these names in upper or lower case, depending on earlier queries of other sessions.
-                return column.schema().equals("information_schema")
+                yield column.schema().equals("information_schema")
                         ? line.replace(
                                 "originalTable=" + column.originalTable(),
                                 "originalTable=" + column.originalTable().toUpperCase(Locale.ROOT))
                         : line;
             }
-            case ROW -> {
-                return "ROW " + escape(payload);
-            }
+            case ROW -> "ROW " + escape(payload);
             case DEFINITIONS_END -> {
                 // Omits the query plan flags. The engine already sends them here, but the proxy receives them only
                 // at the end of the result.
                 EofPacket eof = EofPacket.read(payload);
-                return part + " autocommit=" + eof.status().has(StatusFlag.AUTOCOMMIT);
+                yield part + " autocommit=" + eof.status().has(StatusFlag.AUTOCOMMIT);
             }
-            default -> {
-                return part + " " + ByteBufUtil.hexDump(payload);
-            }
-        }
+            default -> part + " " + ByteBufUtil.hexDump(payload);
+        };
     }
 
     private static String escape(ByteBuf payload) {

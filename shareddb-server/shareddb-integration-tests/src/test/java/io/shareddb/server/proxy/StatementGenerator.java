@@ -268,36 +268,34 @@ final class StatementGenerator {
 
     private Parameter parameter(int kind, int number) {
         ByteBuf value = Unpooled.buffer();
-        switch (kind) {
+        return switch (kind) {
             case 0, 1 -> {
                 value.writeLongLE(number);
-                return new Parameter(ColumnType.LONGLONG, false, Bytes.of(value));
+                yield new Parameter(ColumnType.LONGLONG, false, Bytes.of(value));
             }
             case 2 -> {
                 value.writeIntLE(Math.abs(number));
-                return new Parameter(ColumnType.LONG, true, Bytes.of(value));
+                yield new Parameter(ColumnType.LONG, true, Bytes.of(value));
             }
             case 3 -> {
                 value.writeDoubleLE(number / 8.0);
-                return new Parameter(ColumnType.DOUBLE, false, Bytes.of(value));
+                yield new Parameter(ColumnType.DOUBLE, false, Bytes.of(value));
             }
-            case 4 -> {
-                return new Parameter(ColumnType.NULL, false, Bytes.EMPTY);
-            }
+            case 4 -> new Parameter(ColumnType.NULL, false, Bytes.EMPTY);
             case 5 -> {
                 value.writeByte(7).writeShortLE(2024).writeByte(2).writeByte(1 + random.nextInt(29));
                 value.writeByte(random.nextInt(24)).writeByte(1).writeByte(2);
-                return new Parameter(ColumnType.DATETIME, false, Bytes.of(value));
+                yield new Parameter(ColumnType.DATETIME, false, Bytes.of(value));
             }
             case 6 -> {
                 value.writeByte(3).writeBytes(new byte[] {0, (byte) number, 'x'});
-                return new Parameter(ColumnType.BLOB, false, Bytes.of(value));
+                yield new Parameter(ColumnType.BLOB, false, Bytes.of(value));
             }
             default -> {
                 Fields.writeLengthEncodedString(value, pick(TEXTS));
-                return new Parameter(ColumnType.VAR_STRING, false, Bytes.of(value));
+                yield new Parameter(ColumnType.VAR_STRING, false, Bytes.of(value));
             }
-        }
+        };
     }
 
     /** Encodes the NULL bitmap, types and values of the bound parameters. */

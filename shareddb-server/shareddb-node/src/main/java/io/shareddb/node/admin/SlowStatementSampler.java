@@ -34,7 +34,7 @@ public final class SlowStatementSampler implements AutoCloseable {
         this.statistics = statistics;
         this.engine = engine;
         timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("slow-statements"));
-        var unused = timer.scheduleWithFixedDelay(this::poll, 1, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::poll, 1, 1, TimeUnit.SECONDS);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // A failed query only means a missing sample.

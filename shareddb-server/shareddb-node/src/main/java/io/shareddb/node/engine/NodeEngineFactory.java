@@ -83,7 +83,7 @@ public final class NodeEngineFactory {
     /** Checks that the program of a managed engine is usable, before the node contacts any peer. */
     public void checkBinaries() {
         if (config.engine().external().isEmpty()) {
-            var unused = installation();
+            var _ = installation();
         }
     }
 
@@ -95,7 +95,7 @@ public final class NodeEngineFactory {
         if (confinedToLoopback && members.stream().map(Member::host).allMatch(Ports::isLoopback)) {
             return "";
         }
-        return warningsByVersion.computeIfAbsent(version, unused -> {
+        return warningsByVersion.computeIfAbsent(version, _ -> {
             String warning = provider.vulnerability(version);
             if (!warning.isEmpty()) {
                 log.warn("{} is vulnerable: {}", config.nodeName(), warning);
@@ -211,7 +211,7 @@ public final class NodeEngineFactory {
     /** Refuses to start a new node over engine files that it cannot adopt, because the node would replace them. */
     public void checkExistingData() {
         if (config.engine().external().isEmpty()) {
-            var unused = managedContent();
+            var _ = managedContent();
         }
     }
 

@@ -34,7 +34,7 @@ public final class Preloader {
 
     private static void preload(boolean usesTls) {
         if (usesTls) {
-            var unused = TlsProvider.fastest();
+            var _ = TlsProvider.fastest();
         }
         for (Class<?> report : List.of(PeerReport.class, NodeReport.class)) {
             // The mapper caches the serializers and deserializers that these calls create.

@@ -68,7 +68,7 @@ final class SecretRotation implements AutoCloseable {
             store.write(DOCUMENT_NAME, document);
         }
         if (hasTwoSecrets) {
-            var unused = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+            var _ = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -426,8 +426,7 @@ public final class ClusterMember implements AutoCloseable {
      * process exits so that it can be restarted.
      */
     private RuntimeException scheduleFailure(RuntimeException cause) {
-        var unused =
-                pollThread.schedule(() -> onFailure.accept(cause), FAILURE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = pollThread.schedule(() -> onFailure.accept(cause), FAILURE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
         return cause;
     }
 
@@ -543,7 +542,7 @@ public final class ClusterMember implements AutoCloseable {
             idleDetector.recordActivity();
         }
         // After a shutdown, the rejection ends the repetition.
-        var unused = storageThread.schedule(
+        var _ = storageThread.schedule(
                 this::checkFreeSpace, storage.nextCheckDelay().toMillis(), TimeUnit.MILLISECONDS);
     }
 

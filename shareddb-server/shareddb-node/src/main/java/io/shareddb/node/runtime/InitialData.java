@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -81,7 +82,7 @@ final class InitialData implements AutoCloseable {
             return;
         }
         member.role().addListener(view -> startIfWritable(member, view));
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 () -> detectCompletion(member), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -133,7 +134,7 @@ final class InitialData implements AutoCloseable {
 
     /** Returns {@code status}, with the condition {@code INITIALIZING} while the initial load is incomplete. */
     NodeStatus addCondition(NodeStatus status) {
-        return switch (state.get()) {
+        return switch (Objects.requireNonNull(state.get())) {
             case DONE -> status;
             case RUNNING -> status.withCondition(Condition.INITIALIZING, "");
             case WAITING -> status.withCondition(Condition.INITIALIZING, scripts.isEmpty() ? "" : RECOVERY_ADVICE);

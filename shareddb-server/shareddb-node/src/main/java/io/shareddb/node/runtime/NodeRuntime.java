@@ -134,7 +134,7 @@ public final class NodeRuntime implements AutoCloseable {
 
     private NodeRuntime(NodeConfig initialConfig) throws IOException {
         this.layout = new NodeLayout(initialConfig.dataDirectory());
-        var unused = FormatFile.read(layout); // Refuses another format before the lock changes a file.
+        var _ = FormatFile.read(layout); // Refuses another format before the lock changes a file.
         Folders.makePrivate(layout.directory());
         for (Path part : List.of(layout.data(), layout.log(), layout.history(), layout.dumps())) {
             Folders.tryRestrict(part); // The part may be a link to another disk, or a copy on a shared volume.

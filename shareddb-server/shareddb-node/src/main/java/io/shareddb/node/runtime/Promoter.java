@@ -208,7 +208,7 @@ final class Promoter implements PromotionService {
     /** Follows a peer that has applied a plan which includes this node. Does not block. */
     void onPeerReport(PeerReport report) {
         if (report.promotes(clusterId(), local.id())) {
-            var unused = restartWith(Objects.requireNonNull(report.promotion()));
+            var _ = restartWith(Objects.requireNonNull(report.promotion()));
         }
     }
 

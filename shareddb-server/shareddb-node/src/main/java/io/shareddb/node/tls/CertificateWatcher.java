@@ -62,7 +62,7 @@ public final class CertificateWatcher implements AutoCloseable {
 
     /** Starts polling the files. */
     public void start(Listener listener) {
-        var unused = scheduler.scheduleWithFixedDelay(() -> poll(listener), 0, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        var _ = scheduler.scheduleWithFixedDelay(() -> poll(listener), 0, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Reloads changed files, and reports the changes since the last poll. Calls must not overlap. */

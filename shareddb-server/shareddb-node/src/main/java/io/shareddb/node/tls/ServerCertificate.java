@@ -78,7 +78,7 @@ public final class ServerCertificate implements CertificateSource {
      */
     public static void ensureSelfSigned(CertificateFiles files, String name, List<String> hosts) throws IOException {
         generateIfNeeded(files, name, hosts);
-        var unused = files.read(); // Fails if the files are invalid.
+        var _ = files.read(); // Fails if the files are invalid.
     }
 
     private static void generateIfNeeded(CertificateFiles files, String name, List<String> hosts) throws IOException {

@@ -44,7 +44,7 @@ final class PostgresProxy extends AbstractEndpoint<SessionTable<ClientConnection
             node.roleChanged();
             sessions.forEach(ClientConnection::roleChanged);
         });
-        var unused = loops().scheduleAtFixedRate(
+        var _ = loops().scheduleAtFixedRate(
                         () -> sessions.forEach(connection -> connection.checkIdle(System.nanoTime(), false)),
                         IDLE_CHECK_SECONDS,
                         IDLE_CHECK_SECONDS,

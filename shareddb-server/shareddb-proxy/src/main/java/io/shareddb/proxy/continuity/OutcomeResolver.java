@@ -118,7 +118,7 @@ public final class OutcomeResolver implements AutoCloseable {
 
         void schedule(Duration delay) {
             try {
-                var unused = executor.schedule(this::takeTurn, delay.toNanos(), TimeUnit.NANOSECONDS);
+                var _ = executor.schedule(this::takeTurn, delay.toNanos(), TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 result.complete(Finding.of(Proof.MISSING));
             }

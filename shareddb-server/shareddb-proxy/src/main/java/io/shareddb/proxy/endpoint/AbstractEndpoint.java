@@ -180,7 +180,7 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
 
     private void acceptIfListening(Channel channel, Origin origin) {
         if (listener == null || closed) {
-            var unused = channel.close();
+            var _ = channel.close();
         } else {
             accept(channel, origin);
         }
@@ -256,7 +256,7 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
 
     @Override
     public CompletionStage<Void> dismiss(Duration wait) {
-        var unused = Optional.ofNullable(listener).map(Channel::close);
+        var _ = Optional.ofNullable(listener).map(Channel::close);
         return sessions.dismissal().start(wait, sessions, loops.next());
     }
 
@@ -280,7 +280,7 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
         long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
         try {
             while (!sessions.all().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
-                boolean unused = sleepLatch.await(10, TimeUnit.MILLISECONDS);
+                var _ = sleepLatch.await(10, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

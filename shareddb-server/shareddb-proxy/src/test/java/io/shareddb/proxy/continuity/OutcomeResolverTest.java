@@ -182,7 +182,7 @@ class OutcomeResolverTest {
 
     @Test
     void searchesShareAnUnansweredFenceRequestAndRetryIt() {
-        var unused = cluster.delayFence();
+        var _ = cluster.delayFence();
         var first = search(0);
         var second = search(0);
         assertThat(cluster.fenceRequests).isOne();

@@ -34,6 +34,6 @@ class OutputProgressTest {
     }
 
     private void sendChunk() {
-        var unused = congested.writeAndFlush(Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]));
+        var _ = congested.writeAndFlush(Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]));
     }
 }

@@ -120,7 +120,7 @@ record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
                 if (selected.test(excerpt)) {
                     task.report("Reading the archived log, at transaction "
                             + excerpt.span().lastSeq());
-                    var unused = store.read(generation, excerpt);
+                    var _ = store.read(generation, excerpt);
                 }
             } catch (DamagedObjectException e) {
                 if (e.getCause() instanceof NoSuchFileException) { // The target may only be unmounted.

@@ -204,7 +204,7 @@ public final class Rebuild {
                 awaitQuietly(prefetches.remove());
                 StoredExcerpt excerpt = excerpts.get(i);
                 try {
-                    var unused = retrying(() -> downloadExcerpt(excerpt));
+                    var _ = retrying(() -> downloadExcerpt(excerpt));
                     history.add(readExcerpt(excerpt));
                 } catch (DamagedObjectException e) {
                     Files.deleteIfExists(directory.resolve(excerpt.fileName()));
@@ -214,7 +214,7 @@ public final class Rebuild {
             return true;
         } finally {
             threads.shutdownNow();
-            boolean unused = threads.awaitTermination(1, TimeUnit.MINUTES);
+            var _ = threads.awaitTermination(1, TimeUnit.MINUTES);
         }
     }
 
@@ -229,7 +229,7 @@ public final class Rebuild {
     private Path downloadExcerpt(StoredExcerpt excerpt) throws IOException {
         Path file = directory.resolve(excerpt.fileName());
         if (Files.notExists(file)) {
-            DurableFiles.write(file, store.fetch(point.generation(), excerpt), unused -> {});
+            DurableFiles.write(file, store.fetch(point.generation(), excerpt), _ -> {});
         }
         return file;
     }
@@ -267,7 +267,7 @@ public final class Rebuild {
         Path file = directory.resolve(backup.file());
         boolean resumed = Files.exists(file);
         String name = store.target().name() + backup.file();
-        boolean unused = retrying(() -> {
+        boolean _ = retrying(() -> {
             long bytes = file.toFile().length();
             if (bytes > 0) {
                 log.info("resuming the download of {}: offset={} bytes={}", name, bytes, backup.bytes());

@@ -100,7 +100,7 @@ final class Loader {
 
     private void deferCap(Namespace namespace, String name, @Nullable BsonValue limit) {
         if (limit != null) {
-            caps.computeIfAbsent(namespace, unused -> document()).put(name, limit.asNumber());
+            caps.computeIfAbsent(namespace, _ -> document()).put(name, limit.asNumber());
         }
     }
 

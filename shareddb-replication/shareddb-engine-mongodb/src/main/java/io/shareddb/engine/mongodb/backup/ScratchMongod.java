@@ -107,7 +107,7 @@ public final class ScratchMongod implements ScratchInstance {
         ScratchMongod scratch = startIn(program, options, directory, cacheMegabytes);
         Mongod.Home home = scratch.server.home();
         try {
-            var unused = scratch.load(seed.backup(), true, "", seed.taskContext());
+            var _ = scratch.load(seed.backup(), true, "", seed.taskContext());
             if (seed.replay().isPresent()) {
                 scratch.replay(seed.replay().get(), seed.taskContext(), seed.replayProgress());
             }
@@ -121,7 +121,7 @@ public final class ScratchMongod implements ScratchInstance {
         Mongod standalone = Mongod.temporary(home, options, List.of());
         try {
             standalone.awaitReady();
-            var unused = Storage.call(
+            var _ = Storage.call(
                     () -> standalone.client().getDatabase("local").runCommand(document("dropDatabase", 1)));
             stopCleanly(standalone);
         } finally {

@@ -130,7 +130,7 @@ record Storage(MongoClient client, BsonDocument readConcern) {
     }
 
     TableChecksum checksum(Definition collection, TaskContext task) throws IOException {
-        return scan(collection, task, "Checking", unused -> {});
+        return scan(collection, task, "Checking", _ -> {});
     }
 
     /** Returns the current document with the lowest {@code _id} that matches {@code filter}. */
@@ -164,7 +164,7 @@ record Storage(MongoClient client, BsonDocument readConcern) {
 
     /** Fails if a view is invalid. Such a view would make most commands in its database fail. */
     void validateViews(String database) {
-        client.getDatabase(database).listCollections(RawBsonDocument.class).forEach(unused -> {});
+        client.getDatabase(database).listCollections(RawBsonDocument.class).forEach(_ -> {});
     }
 
     /** Runs {@code command} on a collection. {@code arguments} are alternating names and values. */

@@ -135,7 +135,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     /** Returns the socket on which a PROXY header names each client's address; empty before version 8.3. */
     public Optional<Path> proxySocket() {
         return Optional.of(sockets.resolve("proxy-mongodb-" + home.port() + ".sock"))
-                .filter(unused -> home.program().version().compareTo(FIRST_WITH_PROXY_SOCKET) >= 0);
+                .filter(_ -> home.program().version().compareTo(FIRST_WITH_PROXY_SOCKET) >= 0);
     }
 
     @Override
@@ -195,7 +195,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
      */
     private Path writeConfigFile() throws IOException {
         List<String> exempt = new ArrayList<>(List.of("127.0.0.1/32"));
-        proxySocket().ifPresent(unused -> exempt.add(socket().toString()));
+        proxySocket().ifPresent(_ -> exempt.add(socket().toString()));
         Document settings = new Document("net", new Document("maxIncomingConnectionsOverride", exempt))
                 .append("setParameter", new Document("maxSyncSourceLagSecs", MAX_SYNC_SOURCE_LAG_SECONDS));
         return Files.writeString(home.directory().resolve("engine.conf"), settings.toJson());

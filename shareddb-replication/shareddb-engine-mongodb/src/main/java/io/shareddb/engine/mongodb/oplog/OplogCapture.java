@@ -155,7 +155,7 @@ public final class OplogCapture implements CaptureSession, EpochWriter.Listener<
     }
 
     private void pause() throws InterruptedException {
-        boolean unused = wakeUps.tryAcquire(BATCH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = wakeUps.tryAcquire(BATCH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         if (ended.get()) {
             throw new InterruptedException("the capture has ended");
         }

@@ -42,7 +42,7 @@ public final class StoppedMember {
         } catch (MongoException e) {
             throw new IOException("cannot read the oplog in " + home.data() + ": " + e.getMessage(), e);
         } finally {
-            var unused = server.stop(ChildProcess.UNLIMITED);
+            var _ = server.stop(ChildProcess.UNLIMITED);
         }
     }
 

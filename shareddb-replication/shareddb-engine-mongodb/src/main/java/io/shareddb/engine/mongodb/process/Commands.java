@@ -32,14 +32,14 @@ public final class Commands {
     }
 
     private static BsonValue toBson(Object value) {
-        if (value instanceof BsonValue bson) {
-            return bson;
-        } else if (value instanceof List<?> list) {
-            return new BsonArray(list.stream().map(Commands::toBson).toList());
-        } else if (value instanceof Integer number) {
-            return new BsonInt32(number);
-        }
-        return value instanceof Boolean flag ? BsonBoolean.valueOf(flag) : new BsonString((String) value);
+        return switch (value) {
+            case BsonValue bson -> bson;
+            case List<?> list ->
+                new BsonArray(list.stream().map(Commands::toBson).toList());
+            case Integer number -> new BsonInt32(number);
+            case Boolean flag -> BsonBoolean.valueOf(flag);
+            default -> new BsonString((String) value);
+        };
     }
 
     /** Returns the SHA-256 by which the engine names a user in the field {@code uid} of a logical session. */

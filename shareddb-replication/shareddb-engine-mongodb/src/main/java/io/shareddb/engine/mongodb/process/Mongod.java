@@ -191,7 +191,7 @@ public final class Mongod {
                 if (responds()) {
                     return;
                 }
-                var unused = watch.poll();
+                var _ = watch.poll();
                 startProgress = watch.progress();
             }
         } finally {

@@ -70,7 +70,7 @@ public final class EmptiedTables {
             if (open) {
                 connection.execute("SET sql_log_bin=0");
                 for (TableName table : tables) {
-                    var unused = isEmpty(table, connection);
+                    var _ = isEmpty(table, connection);
                 }
             }
         } catch (IOException | EngineException e) {

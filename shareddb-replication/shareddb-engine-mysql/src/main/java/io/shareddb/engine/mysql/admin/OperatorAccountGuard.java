@@ -210,7 +210,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
 
     private void await(CountDownLatch latch, int timeoutMillis) {
         try {
-            boolean unused = latch.await(timeoutMillis, TimeUnit.MILLISECONDS);
+            var _ = latch.await(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             closed.countDown();

@@ -58,8 +58,8 @@ public final class TableSources {
     /** Reads the objects of all client databases. Blocks, and MariaDB opens every table. */
     public static void read(Connection connection, Visitor visitor) throws SQLException {
         stream(connection, TABLES, (name, rows) -> visitor.onTable(name, !rows.isEmpty()));
-        stream(connection, FUNCTIONS, (name, unused) -> visitor.onFunction(name));
-        stream(connection, TRIGGERS, (table, unused) -> visitor.onTrigger(table));
+        stream(connection, FUNCTIONS, (name, _) -> visitor.onFunction(name));
+        stream(connection, TRIGGERS, (table, _) -> visitor.onTrigger(table));
         stream(connection, CASCADES, visitor::onCascade);
         stream(connection, VIEWS, visitor::onView);
     }

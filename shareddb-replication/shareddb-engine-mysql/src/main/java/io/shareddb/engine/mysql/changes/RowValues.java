@@ -20,6 +20,6 @@ public final class RowValues {
         if (value instanceof Bytes bytes) {
             return bytes.toByteArray();
         }
-        return value == RowValue.ABSENT ? null : value;
+        return RowValue.ABSENT.equals(value) ? null : value;
     }
 }

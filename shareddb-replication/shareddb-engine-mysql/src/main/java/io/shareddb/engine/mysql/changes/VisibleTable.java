@@ -130,7 +130,7 @@ record VisibleTable(TableMapEvent logged, Map<Integer, Column> columns, int rowE
             Object value = values.get(index);
             if (value instanceof Bytes bytes && TEXT_TYPE_BYTES.containsKey(column.type())) {
                 image.put(column.name(), format(column.type(), bytes.toByteArray()));
-            } else if (value != RowValue.ABSENT) {
+            } else if (!RowValue.ABSENT.equals(value)) {
                 image.put(column.name(), RowValues.convert(value));
             }
         });

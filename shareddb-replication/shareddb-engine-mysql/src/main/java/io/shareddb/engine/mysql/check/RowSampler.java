@@ -32,7 +32,7 @@ final class RowSampler implements RowSink {
             if (buckets.contains(keyHash)) {
                 samples.computeIfAbsent(
                         keyHash,
-                        unused -> new RowSample(values(0, scan.keyColumns()), values(scan.keyColumns(), cells.size())));
+                        _ -> new RowSample(values(0, scan.keyColumns()), values(scan.keyColumns(), cells.size())));
             }
         });
     }

@@ -100,7 +100,7 @@ public final class RowScan implements AutoCloseable {
         long count = Long.parseLong(String.valueOf(
                 connection.rows("SELECT COUNT(*) FROM " + name).get(0).get(0)));
         if (count > 0) {
-            var unused = connection.rows("ANALYZE LOCAL TABLE " + name);
+            var _ = connection.rows("ANALYZE LOCAL TABLE " + name);
         }
         return new TableCopy(
                 copy.table(), new TableSize(count, copy.size().bytes()), copy.columns(), copy.querySuffix());

@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.spi.ExistingData;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Checks the data of an engine that never belonged to a cluster. Stateless. */
@@ -38,7 +39,7 @@ final class ExistingContent {
         }
         List<String> empty = new ArrayList<>(Catalog.of(session).databases());
         empty.removeAll(nonEmpty);
-        return empty;
+        return Collections.unmodifiableList(empty);
     }
 
     /** Returns the reasons why a cluster cannot adopt the data of an otherwise usable engine. */

@@ -407,6 +407,7 @@ public final class ExternalEngine implements MySqlProcess {
         return currentLease != null && currentLease.recordVoters(ids);
     }
 
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     private void onEngineLost(CompletableFuture<Integer> exitFuture, String reason) {
         log.warn("external engine at {}: {}", config.address(), reason);
         synchronized (this) {

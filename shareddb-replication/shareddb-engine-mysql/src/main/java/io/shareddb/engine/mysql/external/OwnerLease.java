@@ -89,7 +89,7 @@ final class OwnerLease implements AutoCloseable {
 
     private void pause() {
         try {
-            boolean unused = wakeup.tryAcquire(RENEW_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = wakeup.tryAcquire(RENEW_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             closed = true;

@@ -115,7 +115,7 @@ final class RestartMonitor implements AutoCloseable {
 
     private void pause() {
         try {
-            boolean unused = closed.await(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = closed.await(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             closed.countDown();

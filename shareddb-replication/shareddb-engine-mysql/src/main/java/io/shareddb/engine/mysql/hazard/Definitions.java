@@ -215,12 +215,12 @@ final class Definitions implements AutoCloseable {
     }
 
     private Stream<Footprint> body(String kind, Name name, Supplier<Set<Footprint>> parser) {
-        return bodies.computeIfAbsent(kind + name.quoted(), unused -> counted(parser.get())).stream();
+        return bodies.computeIfAbsent(kind + name.quoted(), _ -> counted(parser.get())).stream();
     }
 
     private Optional<TableName> table(Name name) {
         return mayExist(name)
-                ? tables.computeIfAbsent(name, unused -> catalog.table(name.database(), name.name()))
+                ? tables.computeIfAbsent(name, _ -> catalog.table(name.database(), name.name()))
                 : Optional.empty();
     }
 
@@ -232,14 +232,14 @@ final class Definitions implements AutoCloseable {
     }
 
     List<Column> columnsOf(Name table) {
-        return columns.computeIfAbsent(table, unused -> catalog.columns(table.database(), table.name()));
+        return columns.computeIfAbsent(table, _ -> catalog.columns(table.database(), table.name()));
     }
 
     /** Returns whether rows are ambiguous, and the relay cannot use SQL. {@code REPLACE} logs either kind of event. */
     boolean needsFixedApplier(Name table) {
         return ambiguous.computeIfAbsent(
                 table,
-                unused -> catalog.hasAmbiguousRows(table.database(), table.name())
+                _ -> catalog.hasAmbiguousRows(table.database(), table.name())
                         && (catalog.hasSideEffects(table.database(), table.name(), "UPDATE")
                                 || catalog.hasSideEffects(table.database(), table.name(), "DELETE")));
     }
@@ -284,7 +284,7 @@ final class Definitions implements AutoCloseable {
     }
 
     List<ForeignKey> keysOf(Name table) {
-        return keys.computeIfAbsent(table, unused -> catalog.foreignKeys(table.database(), table.name()));
+        return keys.computeIfAbsent(table, _ -> catalog.foreignKeys(table.database(), table.name()));
     }
 
     /** Returns the foreign keys on all paths from {@code table} to its ancestors. */
@@ -298,7 +298,7 @@ final class Definitions implements AutoCloseable {
     }
 
     private List<ForeignKey> keysTo(Name table) {
-        return incomingKeys.computeIfAbsent(table, unused -> catalog.foreignKeysTo(table.database(), table.name()));
+        return incomingKeys.computeIfAbsent(table, _ -> catalog.foreignKeysTo(table.database(), table.name()));
     }
 
     /** Returns the given elements and all their direct and indirect successors. */

@@ -357,7 +357,7 @@ final class TableUndo {
             return;
         }
         List<Integer> logged = visibleColumns.stream()
-                .filter(column -> writableColumns.contains(column) || expected.get(column) != RowValue.ABSENT)
+                .filter(column -> writableColumns.contains(column) || !RowValue.ABSENT.equals(expected.get(column)))
                 .toList();
         Optional<List<Conflict>> differences = compare(expected, logged, 0);
         if (differences.filter(List::isEmpty).isEmpty()) {
@@ -527,7 +527,7 @@ final class TableUndo {
     private static void bind(PreparedStatement statement, List<@Nullable Object> values) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
             Object value = values.get(i);
-            if (value == null || value == RowValue.ABSENT) {
+            if (value == null || RowValue.ABSENT.equals(value)) {
                 statement.setNull(i + 1, Types.NULL);
             } else if (value instanceof Long number) {
                 statement.setLong(i + 1, number);

@@ -36,7 +36,7 @@ public final class KeyCheck {
                 try {
                     // The engine reports no storage engine for a table that it cannot open.
                     if (!table.isView() && List.of("", "InnoDB", "Aria").contains(table.engine())) {
-                        var unused = connection.rows("SELECT 1 FROM " + table.quoted() + " LIMIT 1");
+                        var _ = connection.rows("SELECT 1 FROM " + table.quoted() + " LIMIT 1");
                     }
                 } catch (EngineException e) {
                     throw new IOException(

@@ -145,7 +145,7 @@ final class ManagedFileSnapshots implements FileSnapshots {
         try (MemoryBudget.Reservation reserved =
                 memory.reserve(config.binaries().scratchDemand())) {
             EnginePosition reached = flavor.dataDirectoryCopier().copy(engine, data, outgoing, reporter);
-            var unused = timer.scheduleWithFixedDelay(
+            var _ = timer.scheduleWithFixedDelay(
                     () -> reporter.accept(new SnapshotProgress("recovering the copy", 99, 0, 0)),
                     1,
                     1,

@@ -72,7 +72,7 @@ public final class SnapshotFiles {
         try (ManagedEngine engine = new ManagedEngine(config)) {
             engine.start();
             engine.administer().prepare();
-            var unused = engine.administer().snapshotLoader().load(in, progress -> {});
+            var _ = engine.administer().snapshotLoader().load(in, progress -> {});
             engine.stopCleanly();
         }
     }

@@ -9,6 +9,7 @@ import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +160,7 @@ final class AccountCopy {
             List<String> statements = new ArrayList<>(
                     isRole(account) ? List.of("CREATE ROLE " + name) : server.column("SHOW CREATE USER " + name));
             statements.addAll(server.column("SHOW GRANTS FOR " + name));
-            return statements;
+            return Collections.unmodifiableList(statements);
         } catch (EngineException e) {
             if (EngineErrors.UNKNOWN_ACCOUNT.contains(EngineErrors.code(e))) {
                 return List.of();

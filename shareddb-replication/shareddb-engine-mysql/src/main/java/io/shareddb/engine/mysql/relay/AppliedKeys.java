@@ -89,7 +89,7 @@ final class AppliedKeys {
         EventCursor map = EventCursor.at(tableMap);
         Name table = new Name(map.database(), map.table());
         Change change = new Change(table, kind);
-        List<Column> known = sqlColumns.computeIfAbsent(change, unused -> hasKey(tableMap) ? List.of() : null);
+        List<Column> known = sqlColumns.computeIfAbsent(change, _ -> hasKey(tableMap) ? List.of() : null);
         return known != null
                 ? known
                 : cached(

@@ -327,7 +327,7 @@ final class BinlogDumpSession implements Runnable {
             return true;
         } catch (EngineException e) {
             log.debug("cannot query the engine's applied position: {}", e.toString());
-            boolean unused = closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             return false;
         }
     }

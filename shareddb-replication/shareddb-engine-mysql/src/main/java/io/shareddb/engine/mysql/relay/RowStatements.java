@@ -128,15 +128,17 @@ final class RowStatements implements StatementRepair.Sink {
 
     private record Cell(Column column, @Nullable Object value) {
         String literal() {
-            if (value instanceof Bytes bytes) {
-                return "X'" + HexFormat.of().formatHex(bytes.toByteArray()) + "'";
-            } else if (value instanceof String time) { // An empty string is the error value of an ENUM.
-                return time.isEmpty() ? "0" : Quoting.string(time);
-            } else if (value instanceof Float || value instanceof Double) {
-                String digits = Double.toString(((Number) value).doubleValue());
-                return digits.contains("E") ? digits : digits + "E0";
-            }
-            return value instanceof BigDecimal decimal ? decimal.toPlainString() : String.valueOf(value);
+            return switch (value) {
+                case Bytes bytes -> "X'" + HexFormat.of().formatHex(bytes.toByteArray()) + "'";
+                // An empty string is the error value of an ENUM.
+                case String time -> time.isEmpty() ? "0" : Quoting.string(time);
+                case Float _, Double _ -> {
+                    String digits = Double.toString(((Number) value).doubleValue());
+                    yield digits.contains("E") ? digits : digits + "E0";
+                }
+                case BigDecimal decimal -> decimal.toPlainString();
+                case null, default -> String.valueOf(value);
+            };
         }
 
         /** Only a comparison of bytes is exact for a string, but only one in its collation can use an index. */

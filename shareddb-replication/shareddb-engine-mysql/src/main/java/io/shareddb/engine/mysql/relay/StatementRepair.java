@@ -177,7 +177,7 @@ final class StatementRepair {
 
     private void add(long position, Copy copy) {
         pendingBytes += copy.bytes();
-        splits.computeIfAbsent(position, unused -> new ArrayList<>()).add(copy);
+        splits.computeIfAbsent(position, _ -> new ArrayList<>()).add(copy);
     }
 
     /**

@@ -272,7 +272,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
                         onDelete.add(parent);
                     }
                     if (key.propagatesUpdate()) {
-                        Set<String> columns = onUpdate.computeIfAbsent(parent, unused -> new HashSet<>());
+                        Set<String> columns = onUpdate.computeIfAbsent(parent, _ -> new HashSet<>());
                         key.parentColumns().forEach(column -> columns.add(lower(Quoting.identifier(column))));
                     }
                 }

@@ -53,7 +53,7 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
         Schema live = Schema.read(target().engine().administration(), scope::includesDatabase);
         Predicate<SchemaObject> withhold = table -> !scope.includes(table)
                 || live.find(table).filter(table::hasSameDdl).isEmpty();
-        var unused = DumpLoader.withholding(engine, manifest, withhold).load(in, "", taskContext);
+        var _ = DumpLoader.withholding(engine, manifest, withhold).load(in, "", taskContext);
         return manifest.stream()
                 .filter(table -> !engine.withheldRows().contains(table))
                 .toList();

@@ -81,7 +81,7 @@ public record LogReplay(HistoryRange range) {
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay = new BinlogServer(
                 RelayConfig.onLoopback(), flavor, range.history(), applier, loop, new SecureRandom())) {
-            var unused = engine.prepareForDdl(0); // The first rows already need the time zone that a snapshot records.
+            var _ = engine.prepareForDdl(0); // The first rows already need the time zone that a snapshot records.
             engine.follow(relay.address(), flavor.parsePosition(range.from()));
             try (AdminSession session = AdminSession.open(access.administration())) {
                 session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
@@ -98,7 +98,7 @@ public record LogReplay(HistoryRange range) {
             }
             engine.stopFollowing();
         } finally {
-            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 

@@ -114,7 +114,7 @@ class CaptureTest {
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ServerSocket reserved = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Capture capture = capture(full.getLocalPort(), reserved.getLocalPort())) {
-            var unused = capture.connect(FLAVOR.parsePosition(""));
+            var _ = capture.connect(FLAVOR.parsePosition(""));
             try (Socket refused = full.accept()) {
                 refused.getOutputStream()
                         .write(HexFormat.of()

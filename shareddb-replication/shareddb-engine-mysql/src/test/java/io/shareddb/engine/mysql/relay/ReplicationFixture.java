@@ -81,7 +81,7 @@ final class ReplicationFixture implements AutoCloseable {
     /** Starts an engine in the directory {@code a}, and makes it the leader of term 1. */
     TestEngine leader() throws Exception {
         TestEngine leader = engine(directory.resolve("a"));
-        var unused = promote(leader, 1);
+        var _ = promote(leader, 1);
         return leader;
     }
 

@@ -101,7 +101,7 @@ public final class ScratchServer implements ScratchInstance {
         try (ScratchServer files = new ScratchServer(programs, settings, directory)) {
             files.extract(seed.backup(), true, seed.taskContext());
             if (seed.replay().isPresent()) {
-                var unused = files.copyFromLog(seed.replay().get(), seed.replayProgress());
+                var _ = files.copyFromLog(seed.replay().get(), seed.replayProgress());
             }
             Files.move(files.data(), directory.resolve("data"));
         }
@@ -312,7 +312,7 @@ public final class ScratchServer implements ScratchInstance {
 
     @Override
     public InetSocketAddress address() {
-        var unused = server();
+        var _ = server();
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 

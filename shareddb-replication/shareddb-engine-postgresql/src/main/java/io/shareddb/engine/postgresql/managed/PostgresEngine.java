@@ -452,7 +452,7 @@ final class PostgresEngine implements RelayEngine {
             slotThread.execute(this::syncSlots);
         }
         if (primary().isPresent() && conversion.isDone() && System.nanoTime() - conversionDueNanos >= 0) {
-            var unused = convertUnloggedRelations();
+            var _ = convertUnloggedRelations();
             converter.execute(() -> server().map(CatalogUpgrade::new).ifPresent(CatalogUpgrade::run));
         }
         try {

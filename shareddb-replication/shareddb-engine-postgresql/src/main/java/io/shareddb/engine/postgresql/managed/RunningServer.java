@@ -141,7 +141,7 @@ final class RunningServer {
                 () -> postmaster.recoveringLsn().stream().map(lsn -> end - lsn).findAny());
         try {
             postmaster.await(() -> {
-                var unused = watch.poll();
+                var _ = watch.poll();
                 startProgress = watch.progress();
                 return relay.wasContacted() || isPausedByLimits();
             });

@@ -35,6 +35,7 @@ final class ExtensionScripts {
      * Warns about an object that neither the creator nor {@code pg_monitor}, which an administrator has, may use. The
      * script's own search path contains a schema of the creator, and the server restores the path after the script.
      */
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String CHECK = """
             SET LOCAL search_path = pg_catalog, pg_temp;
             DO $check$

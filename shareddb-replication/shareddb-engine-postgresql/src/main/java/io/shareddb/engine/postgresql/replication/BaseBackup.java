@@ -99,7 +99,7 @@ public final class BaseBackup extends BulkInputStream {
             }
         });
         DaemonThreads.start("checkpoint", checkpoint);
-        var unused = Tasks.await(checkpoint, KEEP_ALIVE_INTERVAL, () -> {
+        var _ = Tasks.await(checkpoint, KEEP_ALIVE_INTERVAL, () -> {
             progress.onProgress(0);
             keepAlive.run();
         });

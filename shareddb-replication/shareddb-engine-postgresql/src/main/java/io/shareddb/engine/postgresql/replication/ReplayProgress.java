@@ -13,7 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The position that a standby has replayed, and the readers that wait for it. Thread-safe. */
 public final class ReplayProgress {
+    @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
     private final Map<CompletableFuture<Void>, WalPosition> waiters = new ConcurrentHashMap<>();
+
     private final AtomicLong catalogLsn;
     private volatile WalPosition position;
     private volatile boolean following;
@@ -51,7 +53,7 @@ public final class ReplayProgress {
     public CompletableFuture<Void> whenReplayed(WalPosition target) {
         CompletableFuture<Void> waiter = new CompletableFuture<>();
         waiters.put(waiter, target);
-        var unused = waiter.whenComplete((result, failure) -> waiters.remove(waiter));
+        var _ = waiter.whenComplete((result, failure) -> waiters.remove(waiter));
         notifyIfDue(waiter, target);
         return waiter;
     }

@@ -5,11 +5,13 @@ import java.sql.SQLException;
 
 /** Creates administrators such as {@code DB_USER}. They are no superusers, who could bypass the quorum. Stateless. */
 public final class Accounts {
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String CREATE = """
             CREATE ROLE %1$s LOGIN CREATEDB CREATEROLE;
             GRANT pg_monitor, pg_signal_backend, pg_checkpoint TO %1$s WITH ADMIN OPTION""";
 
     /** Since version 16, {@code CREATEROLE} alone does not let a role grant these. The role itself gains no access. */
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String DELEGATE = """
             GRANT pg_read_all_data, pg_write_all_data, pg_read_all_stats, pg_read_all_settings%s
             TO %s WITH ADMIN TRUE, INHERIT FALSE, SET FALSE""";

@@ -26,7 +26,7 @@ public final class EventCompression {
      */
     public static void load() {
         try {
-            long unused = Zstd.compressBound(1);
+            var _ = Zstd.compressBound(1);
         } catch (LinkageError e) {
             throw new IllegalStateException(
                     "cannot load the native zstd library, which the Raft log needs: " + e.getMessage()

@@ -159,7 +159,7 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
     }
 
     void start() {
-        var unused = poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
+        var _ = poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
     }
 
     private void poll() {

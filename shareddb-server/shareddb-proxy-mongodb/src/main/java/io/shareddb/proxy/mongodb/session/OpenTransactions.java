@@ -61,7 +61,7 @@ public final class OpenTransactions {
     void record(Command command, ChannelId connection) {
         long now = System.nanoTime();
         command.logicalSession()
-                .ifPresent(id -> open.asMap().compute(id, (unused, earlier) -> {
+                .ifPresent(id -> open.asMap().compute(id, (_, earlier) -> {
                     long started = earlier == null || command.scope() == Command.Scope.NEW_TRANSACTION
                             ? now
                             : earlier.startedNanos();

@@ -52,7 +52,7 @@ public final class LoginCheck implements AutoCloseable {
         this.allowsRemoteClients = allowsRemoteClients;
         this.engine = engine;
         this.accountsSeq = accountsSeq;
-        var unused = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+        var _ = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */

@@ -212,7 +212,7 @@ public final class BackendPool implements Backend.Owner {
         SetupScript script = Objects.requireNonNull(used.setupScript());
         EventLoop loop = used.channel().eventLoop();
         engine.current().ifPresent(current -> {
-            var unused = connector
+            var _ = connector
                     .connect(loop, current, origin.login(), "", used.route(), Backend.Owner.NONE)
                     .thenAccept(fresh -> {
                         fresh.markReusable(new Backend.Origin(origin.address(), origin.login(), "", seq));

@@ -243,7 +243,7 @@ public final class InternalQuery implements ResponseStream.Listener {
         packets.release();
         backend.spoilDiagnostics();
         if (ProxyErrors.isNotLeader(error)) {
-            var unused = backend.channel().close();
+            var _ = backend.channel().close();
         }
         resultFuture.complete(Result.of(error));
         return false;

@@ -43,8 +43,7 @@ public final class IdleReaper {
             shortest = other.compareTo(shortest) < 0 ? other : shortest;
         }
         long periodNanos = Math.max(MIN_PERIOD.toNanos(), Math.min(shortest.toNanos() / 4, MAX_PERIOD.toNanos()));
-        var unused =
-                loops.next().scheduleAtFixedRate(() -> tick(false), periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+        var _ = loops.next().scheduleAtFixedRate(() -> tick(false), periodNanos, periodNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Makes idle sessions release their backends immediately, because the engine accepts no more connections. */
@@ -61,7 +60,7 @@ public final class IdleReaper {
     public void count(Channel connection, int limit) {
         maxConnections = limit;
         if (connections.add(connection)) {
-            var unused = connection.closeFuture().addListener(closed -> connections.remove(connection));
+            var _ = connection.closeFuture().addListener(closed -> connections.remove(connection));
         }
     }
 

@@ -136,7 +136,7 @@ public final class LongStatement {
         }
         state = State.CHECKING;
         HeldPackets.Text text = packets.text(textOffset);
-        var unused = CompletableFuture.supplyAsync(() -> check.check(text), checkExecutor)
+        var _ = CompletableFuture.supplyAsync(() -> check.check(text), checkExecutor)
                 .whenCompleteAsync(this::onChecked, session.channel().eventLoop());
     }
 

@@ -65,11 +65,12 @@ final class BackendDrain {
     /** Bounds the wait for a former leader, which may be unreachable. */
     private void scheduleClose(Backend writer, Duration delay) {
         ResponseListener pendingResponse = active.inFlight();
-        var unused = session.channel()
+        var _ = session.channel()
                 .eventLoop()
                 .schedule(() -> closeIfStillPending(writer, pendingResponse), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     private void closeIfStillPending(Backend writer, @Nullable ResponseListener pendingResponse) {
         if (active.inFlight() == pendingResponse && backends.contains(writer)) {
             lossHandler.onBackendLost(writer);

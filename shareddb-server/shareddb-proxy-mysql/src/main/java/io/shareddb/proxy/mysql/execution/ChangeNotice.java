@@ -48,7 +48,7 @@ final class ChangeNotice {
         }
         session.engine().onGlobalsChanged();
         EventLoop loop = session.channel().eventLoop();
-        var unused = session.cluster()
+        var _ = session.cluster()
                 .replicateVariables()
                 .thenComposeAsync(recorded -> queries.broadcastVariables(session), loop)
                 .whenCompleteAsync(
@@ -73,7 +73,7 @@ final class ChangeNotice {
         List<MemberAddress> reachable = cluster.otherAddresses().stream()
                 .filter(address -> cluster.isReachable(address.node()))
                 .toList();
-        var unused = queries.broadcast(session, reachable, "SHOW SHAREDDB COMMIT " + seq, TIMEOUT)
+        var _ = queries.broadcast(session, reachable, "SHOW SHAREDDB COMMIT " + seq, TIMEOUT)
                 .thenRun(done);
     }
 }

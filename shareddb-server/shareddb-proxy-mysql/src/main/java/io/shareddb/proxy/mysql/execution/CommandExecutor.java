@@ -433,6 +433,7 @@ public final class CommandExecutor implements Backend.Owner {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     public void killed(Backend backend) {
         kill();
     }

@@ -76,7 +76,7 @@ final class CurrentReads {
             return askLeader(execution);
         }
         StepResult found = findSeq(execution, this::isVisible);
-        if (found != NEXT) {
+        if (!NEXT.equals(found)) {
             return found;
         }
         if (!session.cluster().leadsWith(bound.seq())) {
@@ -177,7 +177,7 @@ final class CurrentReads {
             return withoutLease(execution);
         }
         StepResult found = findSeq(execution, watermark::isApplied);
-        if (found != NEXT) {
+        if (!NEXT.equals(found)) {
             return found;
         }
         // A login has no connection yet on which it could wait for the engine.

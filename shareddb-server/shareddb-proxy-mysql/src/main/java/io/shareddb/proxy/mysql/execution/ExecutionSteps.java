@@ -232,7 +232,7 @@ final class ExecutionSteps implements Execution.Listener {
 
     /** Acts on the outcome of a step, and then runs {@code done}. {@code owner} is null for a step between commands. */
     private void await(@Nullable Execution owner, Pending step, Runnable done) {
-        var unused = step.outcome()
+        var _ = step.outcome()
                 .thenAccept(outcome -> {
                     onStepEnded(owner, outcome);
                     done.run();

@@ -150,7 +150,7 @@ record HazardStep(Session session, HazardCache hazards, ClientCommand request, B
     private CompletionStage<Outcome> askEngine(Set<Footprint> statements, long startNanos) {
         CompletableFuture<Result> check = hazards.find(statements);
         ChannelFutureListener cancel = closed -> check.cancel(false);
-        var unused = session.channel().closeFuture().addListener(cancel);
+        var _ = session.channel().closeFuture().addListener(cancel);
         return check.handleAsync(
                         (result, failure) -> {
                             var unusedFuture = session.channel().closeFuture().removeListener(cancel);

@@ -128,7 +128,7 @@ final class ProgramSteps {
             return NEXT;
         }
         execution.stopTimer();
-        var unused = programs.refresh();
+        var _ = programs.refresh();
         long waitedNanos = session.nanoTime() - execution.startNanos();
         return waitedNanos < session.config().timeouts().leaderWait().toNanos()
                 ? new Pending(StepResult.delayedRestart(

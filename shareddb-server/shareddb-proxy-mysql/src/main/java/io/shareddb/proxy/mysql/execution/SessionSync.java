@@ -88,7 +88,7 @@ final class SessionSync {
             if (error == null || ProxyErrors.isPasswordExpired(error)) {
                 backend.variablesVersion(entry.version());
             } else if (response.isLost()) {
-                var unused = backend.channel().close();
+                var _ = backend.channel().close();
             } else if (!writer) {
                 execution.requireLeader();
             } else {

@@ -317,7 +317,7 @@ final class SessionVariableTracker {
                         response.request().statement().mayCommit(true)
                                 ? StateKind.UNKNOWN_STATEMENT
                                 : StateKind.TRANSACTION);
-        var unused = backend.channel().close();
+        var _ = backend.channel().close();
     }
 
     /** Returns the variables that the engine must report for the proxy's own use. */

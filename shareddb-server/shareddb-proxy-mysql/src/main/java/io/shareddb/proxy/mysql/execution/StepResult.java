@@ -58,7 +58,7 @@ sealed interface StepResult {
     static CompletableFuture<Outcome> delayedRestart(Duration delay, EventLoop loop) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         var timer = loop.schedule(() -> outcome.complete(RESTART), delay.toNanos(), TimeUnit.NANOSECONDS);
-        var unused = outcome.thenRun(() -> timer.cancel(false));
+        var _ = outcome.thenRun(() -> timer.cancel(false));
         return outcome;
     }
 

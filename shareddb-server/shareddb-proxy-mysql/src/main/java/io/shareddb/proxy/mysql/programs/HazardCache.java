@@ -129,7 +129,7 @@ public final class HazardCache {
         CompletableFuture<Result> result = new CompletableFuture<>();
         return result.completeAsync(() -> cached(statements).orElseGet(() -> load(statements)), task -> {
             executor.execute(task);
-            var unused = result.whenComplete((done, failure) -> executor.remove(task));
+            var _ = result.whenComplete((done, failure) -> executor.remove(task));
         });
     }
 

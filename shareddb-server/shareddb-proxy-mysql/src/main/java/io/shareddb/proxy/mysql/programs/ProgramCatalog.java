@@ -129,7 +129,7 @@ final class ProgramCatalog {
         }
         all = all.plus(effects);
         affectsReads |= effects.has(SessionEffects.Trait.NEEDS_LEADER);
-        Map<Scope, SessionEffects> scopes = byName.computeIfAbsent(name, unused -> new HashMap<>(2));
+        Map<Scope, SessionEffects> scopes = byName.computeIfAbsent(name, _ -> new HashMap<>(2));
         SessionEffects before = scopes.getOrDefault(scope, SessionEffects.NONE);
         return !before.equals(scopes.merge(scope, effects, SessionEffects::plus));
     }

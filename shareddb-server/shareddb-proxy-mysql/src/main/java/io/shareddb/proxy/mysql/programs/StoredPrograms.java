@@ -12,6 +12,7 @@ import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StateUsage;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
@@ -162,7 +163,7 @@ public final class StoredPrograms {
             boolean writes = ProgramCatalog.containsWriteKeyword(names);
             found.retainAll(current.effects(names, NameKey.of(database), writes).reads());
         }
-        return found;
+        return Collections.unmodifiableSet(found);
     }
 
     /**

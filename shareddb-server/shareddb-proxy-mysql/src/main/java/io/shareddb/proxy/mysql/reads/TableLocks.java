@@ -66,7 +66,7 @@ public final class TableLocks {
     private synchronized void scheduleRepetition(EventLoop loop) {
         if (!repetitionScheduled && isLeader.getAsBoolean()) {
             repetitionScheduled = true;
-            var unused = loop.schedule(() -> repeat(loop), REPEAT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(() -> repeat(loop), REPEAT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

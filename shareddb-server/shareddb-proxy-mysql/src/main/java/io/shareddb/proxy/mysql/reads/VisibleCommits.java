@@ -72,7 +72,7 @@ public final class VisibleCommits {
         if (isVisible(seq)) {
             return CompletableFuture.completedFuture(null);
         }
-        return waiters.computeIfAbsent(seq, unused -> {
+        return waiters.computeIfAbsent(seq, _ -> {
             var timer = loop.schedule(() -> askEngine(seq), QUERY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
             CompletableFuture<Void> waiter = new CompletableFuture<>();
             var unusedCleanup = waiter.thenRun(() -> timer.cancel(false));

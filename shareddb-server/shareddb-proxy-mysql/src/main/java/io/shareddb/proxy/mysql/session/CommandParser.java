@@ -547,15 +547,13 @@ final class CommandParser {
     /** Parses a command that is too long for one buffer. The caller keeps ownership of {@code head}. */
     Plan parseLarge(ByteBuf head) {
         int command = head.getUnsignedByte(head.readerIndex());
-        switch (command) {
-            case CommandCode.QUERY, CommandCode.STMT_PREPARE -> {
-                return longStatement(command, head);
-            }
+        return switch (command) {
+            case CommandCode.QUERY, CommandCode.STMT_PREPARE -> longStatement(command, head);
             case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));
                 if (prepared == null || prepared.isLongDataLost()) {
                     // A driver may send the execution before it learns that the preparation has failed.
-                    return new Plan.Reject(
+                    yield new Plan.Reject(
                             ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"),
                             prepared == null ? Plan.Reject.Mode.WHEN_RECEIVED : Plan.Reject.Mode.AND_CLOSE);
                 }
@@ -564,19 +562,17 @@ final class CommandParser {
                 ClientCommand request = new ClientCommand(command, prepared.statement(), ResponseType.EXECUTION, null)
                         .withPrepared(prepared)
                         .withTypesIncluded(prepared.recordTypes(command, head, 0));
-                return new Plan.Forward(request.withRequiredBackend(prepared.longDataBackend()));
+                yield new Plan.Forward(request.withRequiredBackend(prepared.longDataBackend()));
             }
             case CommandCode.STMT_SEND_LONG_DATA -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));
                 if (prepared == null) {
-                    return Plan.fatal(ProxyErrors.unknownPrepared(statementId(head, 1), "mysql_stmt_send_long_data"));
+                    yield Plan.fatal(ProxyErrors.unknownPrepared(statementId(head, 1), "mysql_stmt_send_long_data"));
                 }
-                return new Plan.Forward(longData(prepared, null));
+                yield new Plan.Forward(longData(prepared, null));
             }
-            default -> {
-                return Plan.fatal(ProtocolErrors.tooLarge(CommandStream.MAX_BUFFERED_BYTES));
-            }
-        }
+            default -> Plan.fatal(ProtocolErrors.tooLarge(CommandStream.MAX_BUFFERED_BYTES));
+        };
     }
 
     private Plan longStatement(int command, ByteBuf head) {

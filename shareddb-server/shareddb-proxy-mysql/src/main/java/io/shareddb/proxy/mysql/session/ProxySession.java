@@ -300,7 +300,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         Optional<String> role = session.state().roleStatement().filter(sql -> !session.isPeer());
         CompletionStage<?> released = starter.releaseLocks();
         starter.reset();
-        var unused = released.thenRun(() -> {
+        var _ = released.thenRun(() -> {
             if (session.isClosed()) {
                 return;
             }

@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.sql;
 import io.shareddb.engine.mysql.sql.HintScanner;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -188,7 +189,7 @@ public final class SessionReferences {
                 targets.put(target.begin(), lowerCase(target.text()));
             }
         }
-        return targets;
+        return Collections.unmodifiableMap(targets);
     }
 
     private static String lowerCase(String name) {

@@ -6,6 +6,7 @@ import io.shareddb.proxy.mysql.sql.Statement.Effect;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import java.util.AbstractList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -157,7 +158,7 @@ public final class StatementClassifier {
             cleared.addAll(statement.removesPins());
             statement.addsPins().forEach(added -> cleared.removeIf(pin -> pin.mayClear(added)));
         }
-        return cleared;
+        return Collections.unmodifiableSet(cleared);
     }
 
     /** Returns views of the statements that are not empty. */

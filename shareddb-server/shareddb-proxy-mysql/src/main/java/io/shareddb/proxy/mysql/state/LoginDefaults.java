@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.proxy.mysql.sql.SystemVariableNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -156,6 +157,6 @@ public record LoginDefaults(List<String> variables, List<String> values) {
                         "SET SESSION " + name + " = " + (NUMBER.matcher(value).matches() ? value : "'" + value + "'"));
             }
         }
-        return statements;
+        return Collections.unmodifiableList(statements);
     }
 }

@@ -161,21 +161,17 @@ public final class TrackedChanges {
     }
 
     private boolean isTracked(SessionChange change) {
-        if (change instanceof SessionChange.SystemVariable variable) {
-            return variables.contains(variable.name())
-                    || (variables.contains(ALL) && !variable.name().equals(ProgramState.CHANGED))
-                    || (seq && variable.name().equals(SEQ));
-        } else if (change instanceof SessionChange.Schema) {
-            return schema;
-        } else if (change instanceof SessionChange.StateChange) {
-            return state;
-        } else if (change instanceof SessionChange.Gtids) {
-            return gtids;
-        } else if (change instanceof SessionChange.TransactionState) {
-            return transactionState;
-        } else if (change instanceof SessionChange.TransactionCharacteristics) {
-            return transactionSql;
-        }
-        return true;
+        return switch (change) {
+            case SessionChange.SystemVariable variable ->
+                variables.contains(variable.name())
+                        || (variables.contains(ALL) && !variable.name().equals(ProgramState.CHANGED))
+                        || (seq && variable.name().equals(SEQ));
+            case SessionChange.Schema _ -> schema;
+            case SessionChange.StateChange _ -> state;
+            case SessionChange.Gtids _ -> gtids;
+            case SessionChange.TransactionState _ -> transactionState;
+            case SessionChange.TransactionCharacteristics _ -> transactionSql;
+            default -> true;
+        };
     }
 }

@@ -16,6 +16,7 @@ final class UserVariables {
     private static final int UNSIGNED_FLAG = 32;
 
     /** The first column has the variable's type. The second one has its value as a string literal. */
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String COLUMNS = "@%1$s, CAST(CONCAT(IF(@%1$s IS NULL, CONCAT('CONVERT(NULL USING ',"
             + " CHARSET(@%1$s), ')'), CONCAT('_', CHARSET(@%1$s), ' X''', HEX(CAST(@%1$s AS BINARY)), '''')),"
             + " ' COLLATE `', COLLATION(@%1$s), '`') AS BINARY)";

@@ -54,7 +54,7 @@ class VisibleCommitsTest {
 
     @Test
     void promptOkSparesTheQuery() {
-        var unused = await(5);
+        var _ = await(5);
         visible.advanceTo(5);
 
         passQueryDelay();
@@ -95,7 +95,7 @@ class VisibleCommitsTest {
 
     @Test
     void readBesideAHangingQueryIsWokenWithoutASecondQuery() {
-        var unused = await(5);
+        var _ = await(5);
         passQueryDelay();
         var later = await(6);
 

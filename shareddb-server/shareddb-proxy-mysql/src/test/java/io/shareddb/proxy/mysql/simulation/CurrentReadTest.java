@@ -49,7 +49,7 @@ class CurrentReadTest extends SessionFixture {
         leader.lease().withhold();
         ScriptedClient client = reader(leader);
         leader.replication().pause();
-        var unused = start(writer, INSERT);
+        var _ = start(writer, INSERT);
         int requests = leader.leaderRequests();
 
         var answer = start(client, READ_U);
@@ -243,7 +243,7 @@ class CurrentReadTest extends SessionFixture {
     @Test
     void leaderAsksItsEngineForACommitWhoseOkIsLost() {
         ScriptedClient client = reader(leader);
-        var unused = insertThatOnlyFollowersShow();
+        var _ = insertThatOnlyFollowersShow();
         leader.scriptedEngine().connections().get(1).cut();
         var answer = start(client, READ);
         advance(MOMENT);
@@ -259,7 +259,7 @@ class CurrentReadTest extends SessionFixture {
     void firstReadOfATransactionWaitsForAllTablesBecauseItTakesTheSnapshot() {
         ScriptedClient client = reader(leader);
         runAll(client, "BEGIN");
-        var unused = insertThatOnlyFollowersShow();
+        var _ = insertThatOnlyFollowersShow();
         var answer = start(client, READ_U);
         assertThat(answer).isNotDone();
 

@@ -197,23 +197,24 @@ final class EngineSession extends SimpleChannelInboundHandler<ByteBuf> implement
     protected void channelRead0(ChannelHandlerContext context, ByteBuf payload) {
         Command command = Command.read(payload, capabilities, StandardCharsets.UTF_8);
         scheduler.require(!running || command instanceof Command.ComQuit, () -> connection + " is busy: " + command);
-        if (command instanceof ComQuery query) {
-            start(query.sql().text());
-        } else if (command instanceof StatementCommand.ComStmtExecute execute) {
-            start(prepared.getOrDefault(execute.statementId(), "unknown statement " + execute.statementId()));
-        } else if (command instanceof Command.ComStmtPrepare prepare) {
-            prepared.put(++lastStatementId, prepare.sql().text());
-            respond(List.of(new PrepareOk(lastStatementId, 0, 0, 0, true)));
-        } else if (command instanceof StatementCommand.ComStmtClose close) {
-            prepared.remove(close.statementId());
-            respond(List.of());
-        } else if (command instanceof Command.ComResetConnection) {
-            reset();
-        } else if (command instanceof Command.ComPing) {
-            sendOk();
-        } else {
-            scheduler.require(command instanceof Command.ComQuit, () -> "the script lacks " + command);
-            context.close();
+        switch (command) {
+            case ComQuery query -> start(query.sql().text());
+            case StatementCommand.ComStmtExecute execute ->
+                start(prepared.getOrDefault(execute.statementId(), "unknown statement " + execute.statementId()));
+            case Command.ComStmtPrepare prepare -> {
+                prepared.put(++lastStatementId, prepare.sql().text());
+                respond(List.of(new PrepareOk(lastStatementId, 0, 0, 0, true)));
+            }
+            case StatementCommand.ComStmtClose close -> {
+                prepared.remove(close.statementId());
+                respond(List.of());
+            }
+            case Command.ComResetConnection _ -> reset();
+            case Command.ComPing _ -> sendOk();
+            default -> {
+                scheduler.require(command instanceof Command.ComQuit, () -> "the script lacks " + command);
+                context.close();
+            }
         }
     }
 

@@ -136,7 +136,7 @@ final class Scheduler {
     }
 
     void after(Duration delay, Runnable action) {
-        var unused = loop().schedule(() -> loop().execute(action), delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = loop().schedule(() -> loop().execute(action), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Lets {@code random} choose among the events that can run. */

@@ -238,7 +238,7 @@ final class SimulatedNode implements Topology, CommittedHistory, CommitGate, Clu
 
     /** Starts to load the dependencies between tables, as the first read beside a write does. */
     void loadDependencies() {
-        var unused = reads.tablesOf("", "");
+        var _ = reads.tablesOf("", "");
     }
 
     /** Returns whether this node knows the current leader, and that leader can reach both a quorum and this node. */

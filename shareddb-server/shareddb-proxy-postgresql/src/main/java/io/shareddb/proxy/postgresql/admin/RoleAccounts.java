@@ -87,7 +87,7 @@ final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
 
     /** Starts to track changes of roles. */
     void start() {
-        var unused = poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
+        var _ = poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
     }
 
     private void poll() {

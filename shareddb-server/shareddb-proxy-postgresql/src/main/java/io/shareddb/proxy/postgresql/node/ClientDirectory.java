@@ -31,7 +31,7 @@ public final class ClientDirectory implements AutoCloseable {
         CompletableFuture<Boolean> added =
                 submit(() -> ClientVisibility.publish(socket, processId, login.clientHost(), login.clientPort()));
         connection.link().channel().closeFuture().addListener(closed -> {
-            var unused = submit(() -> ClientVisibility.withdraw(socket, processId));
+            var _ = submit(() -> ClientVisibility.withdraw(socket, processId));
         });
         return added;
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The facts about a role that a login needs. Immutable.
@@ -48,6 +49,10 @@ public record Role(String password, boolean canLogIn, String identity, Map<Strin
     static Role of(Map<String, String> parameters) {
         Map<String, String> rest = new HashMap<>(parameters);
         rest.replaceAll((name, value) -> new String(value.getBytes(ISO_8859_1), UTF_8));
-        return new Role(rest.remove("password"), "true".equals(rest.remove("login")), rest.remove("identity"), rest);
+        return new Role(
+                Objects.requireNonNullElse(rest.remove("password"), ""),
+                "true".equals(rest.remove("login")),
+                Objects.requireNonNullElse(rest.remove("identity"), ""),
+                rest);
     }
 }

@@ -45,6 +45,7 @@ public record Request(
      *
      * @throws MalformedMessageException if a name or a text is invalid
      */
+    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     public static Request read(byte type, int bodyBytes, byte[] bytes, Classifier.Syntax syntax) {
         ByteBuf body = Unpooled.wrappedBuffer(bytes);
         String preparedName = null;

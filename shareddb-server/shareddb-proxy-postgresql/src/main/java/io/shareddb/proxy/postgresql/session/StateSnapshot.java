@@ -26,6 +26,7 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<St
 
     private static final int ENTRY_BYTES = 150;
 
+    @SuppressWarnings("InlineFormatString") // The template is too long for the method that fills it.
     private static final String QUERY = """
             SELECT kind, pg_catalog.encode(pg_catalog.convert_to(name, 'UTF8'), 'hex'),
                 pg_catalog.encode(pg_catalog.convert_to(value, 'UTF8'), 'hex')

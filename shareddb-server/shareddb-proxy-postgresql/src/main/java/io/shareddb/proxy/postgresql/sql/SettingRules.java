@@ -1,6 +1,7 @@
 package io.shareddb.proxy.postgresql.sql;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -85,7 +86,7 @@ final class SettingRules {
                 arguments.add(argument == null ? Token.END : argument);
                 argument = null;
                 if (token.is(")")) {
-                    return arguments;
+                    return Collections.unmodifiableList(arguments);
                 }
             } else {
                 depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;

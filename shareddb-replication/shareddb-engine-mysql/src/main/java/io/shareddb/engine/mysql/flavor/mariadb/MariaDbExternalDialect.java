@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.external.Variables;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +141,7 @@ public final class MariaDbExternalDialect implements ExternalDialect {
             problems.add(new EngineProblem("mysql.gtid_slave_pos uses " + storageEngine
                     + " (run SET sql_log_bin=0; ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB)"));
         }
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     private static void checkGtidDomains(AdminSession session, List<EngineProblem> problems) {

@@ -13,6 +13,7 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +116,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
                         + " (run STOP REPLICA; RESET REPLICA ALL)"));
             }
         }
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     @Override
