@@ -132,13 +132,16 @@ final class RowStatements implements StatementRepair.Sink {
                 case Bytes bytes -> "X'" + HexFormat.of().formatHex(bytes.toByteArray()) + "'";
                 // An empty string is the error value of an ENUM.
                 case String time -> time.isEmpty() ? "0" : Quoting.string(time);
-                case Float _, Double _ -> {
-                    String digits = Double.toString(((Number) value).doubleValue());
-                    yield digits.contains("E") ? digits : digits + "E0";
-                }
+                case Float number -> approximate(number.doubleValue());
+                case Double number -> approximate(number);
                 case BigDecimal decimal -> decimal.toPlainString();
                 case null, default -> String.valueOf(value);
             };
+        }
+
+        private static String approximate(double number) {
+            String digits = Double.toString(number);
+            return digits.contains("E") ? digits : digits + "E0";
         }
 
         /** Only a comparison of bytes is exact for a string, but only one in its collation can use an index. */
