@@ -20,6 +20,7 @@ import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.sql.Undo;
 import io.shareddb.engine.sql.Undo.OnConflict;
 import io.shareddb.log.history.TransactionRecord;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -33,27 +34,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The endpoints for the transaction history. They require the operate scope, because transactions contain rows of all
  * tables. Thread-safe.
  */
 public final class HistoryEndpoints implements EndpointGroup {
-
+    private static final Logger log = LoggerFactory.getLogger(HistoryEndpoints.class);
     private static final Instant MAX_TIME = Instant.parse("9999-12-31T23:59:59Z");
     private static final int BUCKETS = 120;
     private static final int PERMIT_TIMEOUT_SECONDS = 15;
+    private static final int CATCH_UP_TIMEOUT_SECONDS = 2;
     private static final int MAX_PAGE_BYTES = 2 << 20;
     private static final int MAX_ROW_BYTES = 64 << 10;
     private static final SqlConnections.Options UNDO_OPTIONS =
-            new SqlConnections.Options("", true, "node", Duration.ofMinutes(2));
+            new SqlConnections.Options("", true, "strong", Duration.ofMinutes(2));
 
     private final Supplier<Optional<TransactionHistory>> history;
+    private final Supplier<CompletionStage<?>> catchUp;
     private final SqlConnections connections;
     private final Optional<Undo> undo;
     private final OriginEndpoints origins;
@@ -64,17 +72,20 @@ public final class HistoryEndpoints implements EndpointGroup {
      * Creates the endpoints for this node's history.
      *
      * @param history supplies the history; empty until the node has joined a cluster
+     * @param catchUp returns a stage that completes when the history has every commit that a client has seen
      * @param connections opens the connections that change rows on behalf of callers
      * @param undo empty if the engine family cannot undo transactions
      */
     public HistoryEndpoints(
             Supplier<Optional<TransactionHistory>> history,
+            Supplier<CompletionStage<?>> catchUp,
             OriginEndpoints origins,
             SqlConnections connections,
             Optional<Undo> undo,
             Clock clock) {
         this.origins = origins;
         this.history = history;
+        this.catchUp = catchUp;
         this.connections = connections;
         this.undo = undo;
         this.clock = clock;
@@ -132,6 +143,17 @@ public final class HistoryEndpoints implements EndpointGroup {
         return history.get().orElseThrow(HistoryEndpoints::notJoined);
     }
 
+    /** Returns the history once it is current. Without a quorum, it stays readable, because it may explain the outage. */
+    private TransactionHistory currentHistory() throws InterruptedException {
+        TransactionHistory localHistory = history();
+        try {
+            catchUp.get().toCompletableFuture().get(CATCH_UP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("the history may lack the latest commits: {}", FailureText.of(e));
+        }
+        return localHistory;
+    }
+
     static ProblemException notJoined() {
         return new ProblemException(
                 Problem.unavailable("this node has not joined a cluster yet, so it has no transaction history"));
@@ -161,7 +183,7 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     private Response list(Request request) throws InterruptedException, IOException {
-        TransactionHistory localHistory = history();
+        TransactionHistory localHistory = currentHistory();
         HistoryFilter filter = filter(request);
         Period period = period(request);
         long before = request.query("before").map(HistoryEndpoints::parseSeq).orElse(Long.MAX_VALUE);
@@ -227,7 +249,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         return Response.json(new Chart(
                 period.from().toString(),
                 (to - from) / 1000.0 / BUCKETS,
-                history().chart(from, to, BUCKETS, table(request))));
+                currentHistory().chart(from, to, BUCKETS, table(request))));
     }
 
     private Response showTransaction(Request request) throws InterruptedException, IOException {

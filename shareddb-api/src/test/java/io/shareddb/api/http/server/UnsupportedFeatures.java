@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** A test fixture with the feature endpoints of a node whose engine family supports no optional feature. */
 final class UnsupportedFeatures implements AutoCloseable {
@@ -84,7 +85,13 @@ final class UnsupportedFeatures implements AutoCloseable {
                 new RestoreEndpoints(backups, operations, Set.of()),
                 new CheckEndpoints(check, operations, nodes, () -> true),
                 new DataEndpoints(NO_SQL, backups::connectionsAt),
-                new HistoryEndpoints(this::noHistory, origins, NO_SQL, Optional.empty(), clock),
+                new HistoryEndpoints(
+                        this::noHistory,
+                        () -> CompletableFuture.completedFuture(0),
+                        origins,
+                        NO_SQL,
+                        Optional.empty(),
+                        clock),
                 new ChangeEndpoints(Optional::empty, this::noHistory, () -> false));
     }
 

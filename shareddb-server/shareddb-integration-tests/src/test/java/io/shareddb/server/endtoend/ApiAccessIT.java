@@ -414,6 +414,20 @@ class ApiAccessIT {
     }
 
     @Test
+    void followersListEveryAcknowledgedTransaction() throws Exception {
+        execute("CREATE DATABASE listed", "CREATE TABLE listed.t (id INT AUTO_INCREMENT PRIMARY KEY)");
+        String burst = "BEGIN NOT ATOMIC FOR i IN 1..10 DO INSERT INTO listed.t VALUES (); END FOR; END";
+        for (int round = 1; round <= 12; round++) {
+            execute(burst); // A follower outside the quorum receives a burst in batches.
+            int node = round % cluster.nodes().size();
+
+            JsonNode page = sendForJson(node, "GET", "/v1/transactions?table=listed.t&kind=insert&limit=500", "", ROOT);
+
+            assertThat(page.path("items").size()).isEqualTo(10 * round);
+        }
+    }
+
+    @Test
     void auditLogRecordsEveryRequestButNoValues() throws Exception {
         sendForJson(leader, "PUT", "/v1/secrets/watched", "{\"value\":\"x\"}", ROOT);
         send(leader, "GET", "/secret/watched?dryRun=true", "", ROOT);

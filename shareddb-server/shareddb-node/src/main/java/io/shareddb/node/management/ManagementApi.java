@@ -33,6 +33,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.node.admin.Diagnostics;
 import io.shareddb.node.admin.PeerRequests;
@@ -49,6 +50,7 @@ import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.NodeProxy;
 import io.shareddb.proxy.config.ClientAddresses;
 import java.io.IOException;
@@ -58,6 +60,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -104,6 +107,15 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
 
         List<Member> members() {
             return member.members();
+        }
+
+        /** Returns a stage that completes when this node's log has every commit that a client has seen. */
+        CompletionStage<?> catchUp() {
+            CommittedHistory committed = view.history();
+            return committed.readIndex().thenCompose(seq -> {
+                committed.expedite(ReadDemand.WAITING);
+                return committed.whenCommitted(seq);
+            });
         }
 
         Optional<LogHistory> history() {
@@ -221,6 +233,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         return List.of(
                 new HistoryEndpoints(
                         () -> node.nodeHistory().map(NodeHistory::transactions),
+                        node::catchUp,
                         origins,
                         sqlConnections,
                         node.config().engineProvider().undo(),
