@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.flavor.mariadb.ddl.SessionFacts.Fact;
+import io.shareddb.engine.mysql.sql.AccountReplacement;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DdlParser.Placement;
@@ -124,7 +125,10 @@ final class DdlTextRewriter {
 
     private String rewriteStatements(String sql, Optional<String> prepared, Placement outer) {
         String withInnoDb = MemoryTables.withInnoDb(rewriteDynamicSql(sql, prepared), backslashEscapes);
-        String withGrants = Grants.rewrite(withInnoDb, backslashEscapes, this::literal);
+        // Oracle's mode has another syntax for error handlers.
+        String withAccounts =
+                session.has(Fact.ORACLE) ? withInnoDb : AccountReplacement.rewrite(withInnoDb, backslashEscapes);
+        String withGrants = Grants.rewrite(withAccounts, backslashEscapes, this::literal);
         String text = session.differsFromGlobal(DdlSetting.OLD_MODE) && !mayAssign(sql, DdlSetting.OLD_MODE)
                 ? DdlParser.withUtf8As(utf8Charset(), withGrants, backslashEscapes)
                 : withGrants;
