@@ -143,7 +143,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         return history.get().orElseThrow(HistoryEndpoints::notJoined);
     }
 
-    /** Returns the history once it is current. Without a quorum, it stays readable, because it may explain the outage. */
+    /** Returns the history once it is current. It stays readable without a quorum, to help explain an outage. */
     private TransactionHistory currentHistory() throws InterruptedException {
         TransactionHistory localHistory = history();
         try {
