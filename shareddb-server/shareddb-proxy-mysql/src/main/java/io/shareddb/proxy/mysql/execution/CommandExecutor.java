@@ -433,7 +433,6 @@ public final class CommandExecutor implements Backend.Owner {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
     public void killed(Backend backend) {
         kill();
     }
@@ -469,6 +468,7 @@ public final class CommandExecutor implements Backend.Owner {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
         public void completed(ResponseListener response) {
             PoisonQueryGuard guard = shared.poisonQueries();
             if (!guard.isEmpty()
