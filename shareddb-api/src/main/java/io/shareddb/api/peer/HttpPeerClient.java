@@ -29,6 +29,7 @@ import io.shareddb.cluster.repair.SnapshotInstaller.SnapshotFetcher;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.BlockingCalls;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Failures;
@@ -278,7 +279,8 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
             return CompletableFuture.failedFuture(
                     new PeerException(Reason.FAILED, address + " is not a valid address", e));
         }
-        return client().sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+        return BlockingCalls.start(
+                        self + "-peer-request", () -> client().send(request, HttpResponse.BodyHandlers.ofByteArray()))
                 // The request's own timeout applies only until the response headers arrive.
                 .orTimeout(timeout.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {

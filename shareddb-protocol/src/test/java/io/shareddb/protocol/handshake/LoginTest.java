@@ -25,6 +25,7 @@ import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
+import io.shareddb.testing.Threads;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
@@ -210,7 +211,8 @@ class LoginTest {
                         serverConfig().withTimeout(timeout),
                         attempt -> CompletableFuture.supplyAsync(
                                 () -> Optional.of(credential("plain", "p")),
-                                CompletableFuture.delayedExecutor(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)),
+                                CompletableFuture.delayedExecutor(
+                                        2 * timeout.toMillis(), TimeUnit.MILLISECONDS, Threads.PER_TASK)),
                         worker,
                         new SecureRandom())
                 .session()

@@ -1,6 +1,7 @@
 package io.shareddb.junit;
 
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.BlockingCalls;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
@@ -99,7 +100,7 @@ final class OperatorProcess implements Operator {
     private void launch(ProcessBuilder builder) throws IOException {
         Process started = builder.start();
         process = started;
-        var _ = started.onExit().thenAccept(this::onExit);
+        var _ = BlockingCalls.whenExited(started).thenRun(() -> onExit(started));
     }
 
     @SuppressWarnings("ReferenceEquality") // The question is whether it is still the same object.
@@ -115,7 +116,7 @@ final class OperatorProcess implements Operator {
             log.error("{}: the operator ended with exit code {}", name(), code);
         }
         if (code != USAGE_EXIT_CODE) {
-            CompletableFuture.delayedExecutor(RESTART_DELAY_MILLIS, TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(RESTART_DELAY_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                     .execute(() -> restart(exited));
         }
     }
@@ -174,7 +175,7 @@ final class OperatorProcess implements Operator {
 
     private void kill(Process running) {
         List<ProcessHandle> children = running.descendants().toList();
-        running.destroyForcibly().onExit().join();
+        BlockingCalls.whenExited(running.destroyForcibly()).join();
         long enginePid = PidFile.read(layout.enginePid()).orElse(0);
         if (Processes.commandLineContains(enginePid, layout.directory())) { // The OS reuses process ids.
             Processes.killTree(enginePid);

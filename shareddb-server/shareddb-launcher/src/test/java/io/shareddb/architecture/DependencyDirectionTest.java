@@ -1,5 +1,6 @@
 package io.shareddb.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -9,10 +10,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.MethodCallTarget;
 import com.tngtech.archunit.lang.ArchRule;
 import io.shareddb.testing.Tags;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +48,24 @@ class DependencyDirectionTest {
     @Test
     void packagesFormNoCycles() {
         check(slices().matching("io.shareddb.(**)").should().beFreeOfCycles());
+    }
+
+    /** An application that embeds a node may keep that pool busy. The launcher has its JVM to itself. */
+    @Test
+    void embeddedCodeDoesNotWaitForTheCommonPool() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage(LAUNCHER)
+                .should()
+                .callMethodWhere(describe("it uses the common pool", call -> usesCommonPool(call.getTarget()))));
+    }
+
+    private static boolean usesCommonPool(MethodCallTarget method) {
+        boolean hasExecutor =
+                method.getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(Executor.class));
+        return method.getOwner().getPackageName().startsWith("java.")
+                && method.getName().matches("\\w+Async|onExit|delayedExecutor|parallel(Stream)?")
+                && !hasExecutor;
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.metadata.MySqlMetadata;
 import io.shareddb.engine.sql.JdbcMetadataStore;
 import io.shareddb.log.NodeId;
+import io.shareddb.testing.Threads;
 import io.undertow.util.Headers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -152,18 +153,20 @@ class AccessControlTest {
 
         @Override
         public CompletionStage<ForwardedResponse> send(NodeId to, ForwardedRequest request) {
-            return CompletableFuture.supplyAsync(() -> {
-                try {
-                    return nodes.stream()
-                            .filter(node -> node.localId().equals(to))
-                            .findFirst()
-                            .orElseThrow()
-                            .handler
-                            .handle(request);
-                } catch (Exception e) {
-                    throw new IllegalStateException(e);
-                }
-            });
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return nodes.stream()
+                                    .filter(node -> node.localId().equals(to))
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .handler
+                                    .handle(request);
+                        } catch (Exception e) {
+                            throw new IllegalStateException(e);
+                        }
+                    },
+                    Threads.PER_TASK);
         }
 
         URI uri(String path) {

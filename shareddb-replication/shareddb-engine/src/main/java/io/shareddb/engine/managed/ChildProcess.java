@@ -1,5 +1,6 @@
 package io.shareddb.engine.managed;
 
+import io.shareddb.log.io.BlockingCalls;
 import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,7 +96,7 @@ public final class ChildProcess {
     /** Runs a short command, and returns the start of its output even if it fails. */
     public static String readOutput(String... command) throws IOException {
         Process process = prepare(List.of(command)).start();
-        CompletableFuture.delayedExecutor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        CompletableFuture.delayedExecutor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread)
                 .execute(process::destroyForcibly);
         return exchange(process, "");
     }
@@ -156,7 +157,7 @@ public final class ChildProcess {
 
     /** Returns a stage that completes with the exit code. */
     public CompletionStage<Integer> whenExited() {
-        return process.onExit().thenApply(Process::exitValue);
+        return BlockingCalls.whenExited(process);
     }
 
     /** Returns the exit code of a process that has exited. */

@@ -2,6 +2,7 @@ package io.shareddb.log.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class CheckpointIndexTest {
         CheckpointIndex[] index = new CheckpointIndex[1];
         index[0] = CheckpointIndex.open(directory, file -> {
             // Simulate a slow disk: the sync blocks until another thread has added a checkpoint.
-            CompletableFuture.runAsync(() -> index[0].add(checkpoint(20), header))
+            CompletableFuture.runAsync(() -> index[0].add(checkpoint(20), header), Threads.PER_TASK)
                     .orTimeout(10, TimeUnit.SECONDS)
                     .join();
             assertThat(Files.size(file)).isPositive();

@@ -3,6 +3,7 @@ package io.shareddb.log.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.log.tls.PendingConnections;
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -29,7 +30,8 @@ class SharedPortTest {
                         new InetSocketAddress(LOOPBACK, 0),
                         new InetSocketAddress(LOOPBACK, second.getLocalPort()),
                         new PendingConnections(1))) {
-            CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> send(sent, port.address()));
+            CompletableFuture<Void> sending =
+                    CompletableFuture.runAsync(() -> send(sent, port.address()), Threads.PER_TASK);
             try (Socket accepted = second.accept()) {
                 byte[] received = accepted.getInputStream().readAllBytes();
                 sending.join();

@@ -1,5 +1,6 @@
 package io.shareddb.server.chaos;
 
+import io.shareddb.testing.Threads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -69,7 +70,7 @@ final class CancelledInserts implements Workload {
     private static CompletableFuture<Void> cancelSoon(PGConnection connection) {
         Random random = ThreadLocalRandom.current();
         int delayMicros = random.nextInt(MAX_DELAYS_MICROS.get(random.nextInt(MAX_DELAYS_MICROS.size())));
-        Executor delayed = CompletableFuture.delayedExecutor(delayMicros, TimeUnit.MICROSECONDS);
+        Executor delayed = CompletableFuture.delayedExecutor(delayMicros, TimeUnit.MICROSECONDS, Threads.PER_TASK);
         return CompletableFuture.runAsync(() -> cancel(connection), delayed);
     }
 

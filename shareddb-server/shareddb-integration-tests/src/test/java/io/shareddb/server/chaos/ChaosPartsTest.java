@@ -2,6 +2,7 @@ package io.shareddb.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -149,13 +150,15 @@ class ChaosPartsTest {
                 client.connect(new InetSocketAddress(address(network, 0, 1), port), (int) TIMEOUT.toMillis());
                 try (Socket accepted = server.accept()) {
                     accepted.setSoTimeout((int) TIMEOUT.toMillis());
-                    CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> {
-                        try {
-                            client.getOutputStream().write(payload);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
+                    CompletableFuture<Void> sending = CompletableFuture.runAsync(
+                            () -> {
+                                try {
+                                    client.getOutputStream().write(payload);
+                                } catch (IOException e) {
+                                    throw new UncheckedIOException(e);
+                                }
+                            },
+                            Threads.PER_TASK);
                     assertThat(receive(accepted, TIMEOUT)).isEqualTo(5);
                     network.cut(0, 1);
                     network.heal();

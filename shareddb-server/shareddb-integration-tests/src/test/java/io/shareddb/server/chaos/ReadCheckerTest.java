@@ -2,6 +2,7 @@ package io.shareddb.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ class ReadCheckerTest {
 
     @Test
     void newVersionWakesAWaitingReader() throws InterruptedException {
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> checker.acknowledged(0, 1));
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> checker.acknowledged(0, 1), Threads.PER_TASK);
 
         checker.awaitFloorAbove(0, Duration.ofDays(1));
 

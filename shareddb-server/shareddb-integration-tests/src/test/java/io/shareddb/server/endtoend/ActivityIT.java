@@ -9,6 +9,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -96,14 +97,16 @@ class ActivityIT {
     }
 
     private static CompletableFuture<Void> executeAsync(int node, String sql) {
-        return CompletableFuture.runAsync(() -> {
-            try (Connection connection = cluster.node(node).connect("shop");
-                    Statement statement = connection.createStatement()) {
-                statement.execute(sql);
-            } catch (SQLException e) {
-                throw new CompletionException(e);
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try (Connection connection = cluster.node(node).connect("shop");
+                            Statement statement = connection.createStatement()) {
+                        statement.execute(sql);
+                    } catch (SQLException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                Threads.PER_TASK);
     }
 
     /**

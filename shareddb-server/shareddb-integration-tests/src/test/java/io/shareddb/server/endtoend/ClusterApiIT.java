@@ -13,6 +13,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Threads;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -99,7 +100,7 @@ class ClusterApiIT {
                     .build();
             body = LocalClient.send(HTTP, request, HttpResponse.BodyHandlers.ofLines())
                     .body();
-            var _ = CompletableFuture.runAsync(() -> body.forEach(lines::add));
+            var _ = CompletableFuture.runAsync(() -> body.forEach(lines::add), Threads.PER_TASK);
         }
 
         void await(String text) {

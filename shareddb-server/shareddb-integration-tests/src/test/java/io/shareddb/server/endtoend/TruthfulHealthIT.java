@@ -11,6 +11,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.log.io.Folders;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.RandomAccessFile;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -57,7 +58,7 @@ class TruthfulHealthIT {
             leader.start();
             Poll.until("the former leader leads again", Duration.ofMinutes(1), leader::isLeader);
 
-            stopped = CompletableFuture.runAsync(leader::stop);
+            stopped = CompletableFuture.runAsync(leader::stop, Threads.PER_TASK);
             leader.await(
                     "waits", status -> status.path("reason").asText().startsWith("stops when a successor is ready"));
             follower.await("is stalled", status -> status.path("state").asText().equals("STALLED"));

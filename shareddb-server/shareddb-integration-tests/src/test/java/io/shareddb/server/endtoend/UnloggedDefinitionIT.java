@@ -13,6 +13,7 @@ import io.shareddb.junit.internal.Processes;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -131,13 +132,15 @@ class UnloggedDefinitionIT {
                 Connection monitorConnection = engineConnections.connect()) {
             long operator = node.operatorPid();
             Processes.suspend(operator);
-            CompletableFuture<Void> ddlResult = CompletableFuture.runAsync(() -> {
-                try (Statement statement = ddlConnection.createStatement()) {
-                    statement.execute("CREATE TABLE alone.late (a INT PRIMARY KEY)");
-                } catch (SQLException e) {
-                    throw new AssertionError(e);
-                }
-            });
+            CompletableFuture<Void> ddlResult = CompletableFuture.runAsync(
+                    () -> {
+                        try (Statement statement = ddlConnection.createStatement()) {
+                            statement.execute("CREATE TABLE alone.late (a INT PRIMARY KEY)");
+                        } catch (SQLException e) {
+                            throw new AssertionError(e);
+                        }
+                    },
+                    Threads.PER_TASK);
             try (Statement statement = monitorConnection.createStatement()) {
                 Poll.until("the engine waits for the log", TIMEOUT, () -> isWaitingForAcknowledgement(statement));
             }

@@ -21,6 +21,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.BackupClient;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -102,15 +103,17 @@ class MongoBackupIT {
     void backupUnderLoadHasAnExactPosition() throws Exception {
         run("{create: 'capped', capped: true, size: 4096, max: 5}");
         AtomicBoolean writing = new AtomicBoolean(true);
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-            for (int i = 0; writing.get(); i++) {
-                run("""
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    for (int i = 0; writing.get(); i++) {
+                        run("""
                         {insert: 'capped', documents: [{}]}
                         {insert: 'growing', documents: [{}]}
                         {insert: 'c%d', documents: [{}]}
                         {drop: 'c%d'}""".formatted(i, i - 1));
-            }
-        });
+                    }
+                },
+                Threads.PER_TASK);
         JsonNode backup;
         try {
             backup = api.run("/v1/backups", "{'verify':false}");

@@ -12,6 +12,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class MongoUpgradeIT {
                         .start();
                 MongoClient client = Mongo.connect(cluster)) {
             MongoCollection<Document> rows = client.getDatabase("shop").getCollection("rows");
-            CompletableFuture<Long> longestNanos = CompletableFuture.supplyAsync(() -> write(rows));
+            CompletableFuture<Long> longestNanos = CompletableFuture.supplyAsync(() -> write(rows), Threads.PER_TASK);
             try {
                 TestNode first = cluster.follower();
                 expectRefusal(first, "mongod", "upgrade all nodes to 8.0");

@@ -12,6 +12,7 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -390,13 +391,15 @@ class FollowerProxyIT {
     @Test
     void formerLeaderCompletesASlowRead() throws Exception {
         try (Connection connection = follower.connect()) {
-            CompletableFuture<String> slow = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return ProxyEngine.queryValue(connection, "SELECT SLEEP(3) + 0 FROM where_am_i FOR UPDATE");
-                } catch (SQLException e) {
-                    return e.getMessage();
-                }
-            });
+            CompletableFuture<String> slow = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return ProxyEngine.queryValue(connection, "SELECT SLEEP(3) + 0 FROM where_am_i FOR UPDATE");
+                        } catch (SQLException e) {
+                            return e.getMessage();
+                        }
+                    },
+                    Threads.PER_TASK);
             assertThatThrownBy(() -> slow.get(2500, TimeUnit.MILLISECONDS)) // Longer than the wait for a leader.
                     .isInstanceOf(TimeoutException.class);
             follower.cluster.loseLeader(true);
@@ -471,13 +474,15 @@ class FollowerProxyIT {
                 long id = victim.unwrap(com.mysql.cj.jdbc.JdbcConnection.class)
                         .getSession()
                         .getThreadId();
-                CompletableFuture<String> sleeping = CompletableFuture.supplyAsync(() -> {
-                    try {
-                        return ProxyEngine.queryValue(victim, sleep);
-                    } catch (SQLException e) {
-                        return e.getMessage();
-                    }
-                });
+                CompletableFuture<String> sleeping = CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return ProxyEngine.queryValue(victim, sleep);
+                            } catch (SQLException e) {
+                                return e.getMessage();
+                            }
+                        },
+                        Threads.PER_TASK);
                 ProxyEngine executingEngine = sleep.contains("FOR UPDATE") ? leaderEngine : followerEngine;
                 TestProxy.eventually(() -> executingEngine
                         .queryValue("SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT"
@@ -854,13 +859,15 @@ class FollowerProxyIT {
     }
 
     private static CompletableFuture<Integer> insertAsync(Statement statement, String value) {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return statement.executeUpdate("INSERT INTO t (a) VALUES ('" + value + "')");
-            } catch (SQLException e) {
-                throw new CompletionException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return statement.executeUpdate("INSERT INTO t (a) VALUES ('" + value + "')");
+                    } catch (SQLException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                Threads.PER_TASK);
     }
 
     @Test
@@ -1282,16 +1289,18 @@ class FollowerProxyIT {
             Unpooled.wrappedBuffer(chunk).setIntLE(0, (int) id);
             relay.pause();
             AtomicInteger chunksSent = new AtomicInteger();
-            CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
-                try {
-                    for (int i = 0; i < chunks; i++) {
-                        client.sendCommand(CommandCode.STMT_SEND_LONG_DATA, chunk);
-                        chunksSent.incrementAndGet();
-                    }
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            CompletableFuture<Void> sent = CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            for (int i = 0; i < chunks; i++) {
+                                client.sendCommand(CommandCode.STMT_SEND_LONG_DATA, chunk);
+                                chunksSent.incrementAndGet();
+                            }
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    Threads.PER_TASK);
             awaitNoProgress(chunksSent);
             assertThat(chunksSent.get()).isLessThan(chunks);
             relay.resume();

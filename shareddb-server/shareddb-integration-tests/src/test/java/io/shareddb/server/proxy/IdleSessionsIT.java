@@ -8,6 +8,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -430,15 +431,17 @@ class IdleSessionsIT {
     void proxyStopsReadingFromAClientThatDoesNotRead() throws Exception {
         byte[] query = ("\003SELECT @@shareddb_seq AS " + "x".repeat(60_000)).getBytes(StandardCharsets.US_ASCII);
         try (RawClient client = RawClient.loggedIn(leader.port())) {
-            CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
-                try {
-                    for (int i = 0; i < 1000; i++) { // Sends more than the socket buffers can hold.
-                        client.send(0, query);
-                    }
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            CompletableFuture<Void> sent = CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            for (int i = 0; i < 1000; i++) { // Sends more than the socket buffers can hold.
+                                client.send(0, query);
+                            }
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    Threads.PER_TASK);
             TestProxy.eventually(() -> leader.proxy.metrics().count(ProxyCounter.SLOW_READERS_CUT) == 1);
             assertThatThrownBy(() -> sent.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(UncheckedIOException.class);
         }

@@ -10,6 +10,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.protocol.handshake.Greeting;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -113,14 +114,16 @@ class KillIT {
 
     /** Starts a statement that sleeps for a minute, and waits until the engine is executing it. */
     private static CompletableFuture<String> startSleep(Connection connection, boolean onLeader) {
-        CompletableFuture<String> outcome = CompletableFuture.supplyAsync(() -> {
-            try {
-                return ProxyEngine.queryValue(
-                        connection, "SELECT SLEEP(60) + 0 FROM t" + (onLeader ? " FOR UPDATE" : ""));
-            } catch (SQLException e) {
-                return e.getMessage();
-            }
-        });
+        CompletableFuture<String> outcome = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return ProxyEngine.queryValue(
+                                connection, "SELECT SLEEP(60) + 0 FROM t" + (onLeader ? " FOR UPDATE" : ""));
+                    } catch (SQLException e) {
+                        return e.getMessage();
+                    }
+                },
+                Threads.PER_TASK);
         TestProxy.eventually(() -> engine.queryValue(
                         "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP(60)%'")
                 .equals("1"));
@@ -160,7 +163,8 @@ class KillIT {
                     long id = connectionId(victim);
                     String sql = "DELETE FROM t WHERE id = " + id;
                     CompletableFuture<SQLException> killed = CompletableFuture.supplyAsync(
-                            () -> catchThrowableOfType(SQLException.class, () -> execute(victim, sql)));
+                            () -> catchThrowableOfType(SQLException.class, () -> execute(victim, sql)),
+                            Threads.PER_TASK);
                     TestProxy.eventually(() -> engine.queryValue(
                                     "SELECT COUNT(*) FROM information_schema.processlist WHERE info = '" + sql + "'")
                             .equals("1"));
@@ -354,7 +358,8 @@ class KillIT {
         try (Connection victim = connect(second, ALICE);
                 Connection killer = connect(third, ALICE)) {
             String alter = "ALTER TABLE slow ADD u CHAR(32) DEFAULT (MD5(REPEAT(UUID(), 100000)))";
-            CompletableFuture<Integer> error = CompletableFuture.supplyAsync(() -> errorCode(victim, alter));
+            CompletableFuture<Integer> error =
+                    CompletableFuture.supplyAsync(() -> errorCode(victim, alter), Threads.PER_TASK);
             TestProxy.eventually(() -> engine.queryValue(
                             "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'UPDATE slow%'")
                     .equals("1"));

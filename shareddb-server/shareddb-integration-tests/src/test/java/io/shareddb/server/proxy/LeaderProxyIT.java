@@ -9,6 +9,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -386,13 +387,15 @@ class LeaderProxyIT {
                         : String.valueOf(victim.unwrap(com.mysql.cj.jdbc.JdbcConnection.class)
                                 .getSession()
                                 .getThreadId());
-                CompletableFuture<String> sleeping = CompletableFuture.supplyAsync(() -> {
-                    try {
-                        return ProxyEngine.queryValue(victim, "SELECT SLEEP(60) + 0");
-                    } catch (SQLException e) {
-                        return e.getMessage();
-                    }
-                });
+                CompletableFuture<String> sleeping = CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return ProxyEngine.queryValue(victim, "SELECT SLEEP(60) + 0");
+                            } catch (SQLException e) {
+                                return e.getMessage();
+                            }
+                        },
+                        Threads.PER_TASK);
                 TestProxy.eventually(() -> ProxyEngine.queryValue(
                                 killer,
                                 "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT"
@@ -441,13 +444,15 @@ class LeaderProxyIT {
                     "INSERT INTO t (a) VALUES ('x')",
                     "INSERT INTO t (a) VALUES ('y')" + (engine.isMariaDb() ? " RETURNING id" : ""))) {
                 proxy.cluster.closeGate();
-                CompletableFuture<Boolean> insert = CompletableFuture.supplyAsync(() -> {
-                    try {
-                        return statement.execute(sql);
-                    } catch (SQLException e) {
-                        throw new IllegalStateException(e);
-                    }
-                });
+                CompletableFuture<Boolean> insert = CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return statement.execute(sql);
+                            } catch (SQLException e) {
+                                throw new IllegalStateException(e);
+                            }
+                        },
+                        Threads.PER_TASK);
                 TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
                 assertThatThrownBy(() -> insert.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
                 proxy.cluster.completeCommits(true);
@@ -501,13 +506,15 @@ class LeaderProxyIT {
     }
 
     private static CompletableFuture<Integer> updateAsync(Statement statement, String sql) {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return statement.executeUpdate(sql);
-            } catch (SQLException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return statement.executeUpdate(sql);
+                    } catch (SQLException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                Threads.PER_TASK);
     }
 
     /** Starts an insert and ends the node's leadership while the proxy holds its OK packet. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mysql.cj.jdbc.exceptions.CommunicationsException;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -184,15 +185,19 @@ class LostEngineIT {
             statement.execute();
             leader.cluster.becomeLeader(2); // The statement must be prepared again in the new epoch.
             locks.execute("LOCK TABLES test.t WRITE");
-            RunningStatement reprepared =
-                    new RunningStatement("prepared again", connection, CompletableFuture.supplyAsync(() -> {
-                        try {
-                            statement.execute();
-                            return new SQLException("the statement was executed");
-                        } catch (SQLException e) {
-                            return e;
-                        }
-                    }));
+            RunningStatement reprepared = new RunningStatement(
+                    "prepared again",
+                    connection,
+                    CompletableFuture.supplyAsync(
+                            () -> {
+                                try {
+                                    statement.execute();
+                                    return new SQLException("the statement was executed");
+                                } catch (SQLException e) {
+                                    return e;
+                                }
+                            },
+                            Threads.PER_TASK));
             TestProxy.eventually(() -> leaderEngine
                     .queryValue("SELECT COUNT(*) FROM information_schema.processlist WHERE user = '"
                             + ProxyEngine.CLIENT.user() + "' AND state LIKE 'Waiting for table%'")
@@ -211,13 +216,15 @@ class LostEngineIT {
     @Test
     void readCompletesOnAFormerLeaderWhoseEngineIsRunning() throws Exception {
         try (Connection connection = leader.connect()) {
-            CompletableFuture<String> slow = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return ProxyEngine.queryValue(connection, "SELECT @@pseudo_thread_id + SLEEP(1)");
-                } catch (SQLException e) {
-                    return e.getMessage();
-                }
-            });
+            CompletableFuture<String> slow = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return ProxyEngine.queryValue(connection, "SELECT @@pseudo_thread_id + SLEEP(1)");
+                        } catch (SQLException e) {
+                            return e.getMessage();
+                        }
+                    },
+                    Threads.PER_TASK);
             awaitSleeping(leaderEngine, 1);
             String id = leaderEngine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE user = '" + ProxyEngine.CLIENT.user() + "'");

@@ -18,6 +18,7 @@ import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -450,7 +451,8 @@ class DefinitionIT {
         run(session, "INSERT INTO parts SELECT seq FROM seq_1_to_20000");
         String alter = "ALTER TABLE parts FORCE, ALGORITHM = COPY";
         try (Connection other = leader.connectAsClient()) {
-            CompletableFuture<String> copy = CompletableFuture.supplyAsync(() -> tryDdl(fixture, session, alter));
+            CompletableFuture<String> copy =
+                    CompletableFuture.supplyAsync(() -> tryDdl(fixture, session, alter), Threads.PER_TASK);
             while (!copy.isDone()) {
                 run(other, "BEGIN", "INSERT IGNORE INTO d.parts VALUES (0)", "ROLLBACK");
             }

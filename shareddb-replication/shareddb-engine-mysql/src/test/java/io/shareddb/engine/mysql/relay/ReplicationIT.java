@@ -14,6 +14,7 @@ import io.shareddb.log.history.TransactionCursor;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -360,13 +361,15 @@ class ReplicationIT {
     }
 
     private static CompletableFuture<Void> runAsync(TestEngine engine, String... statements) {
-        return CompletableFuture.runAsync(() -> {
-            try {
-                run(engine, statements);
-            } catch (SQLException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        run(engine, statements);
+                    } catch (SQLException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                Threads.PER_TASK);
     }
 
     private static boolean waitsForAcknowledgement(TestEngine engine) throws SQLException {

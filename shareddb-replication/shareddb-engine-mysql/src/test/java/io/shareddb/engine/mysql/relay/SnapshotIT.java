@@ -16,6 +16,7 @@ import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -310,7 +311,8 @@ class SnapshotIT {
             target.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1");
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger reads = new AtomicInteger();
-            CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> read(target, stop, reads));
+            CompletableFuture<Void> reading =
+                    CompletableFuture.runAsync(() -> read(target, stop, reads), Threads.PER_TASK);
             try {
                 for (int round = 0; round < 3; round++) {
                     assertTimeoutPreemptively(ReplicationFixture.TIMEOUT, () -> load(target, snapshot.toByteArray()));

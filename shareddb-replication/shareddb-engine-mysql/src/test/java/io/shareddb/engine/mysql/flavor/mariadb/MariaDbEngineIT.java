@@ -11,6 +11,7 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -119,13 +120,15 @@ class MariaDbEngineIT {
             RelayEngine admin = engine.administration();
             admin.prepareToLead(7);
             admin.openForWrites();
-            CompletableFuture<Void> insert = CompletableFuture.runAsync(() -> {
-                try {
-                    write(engine, "INSERT INTO d.t VALUES (2)");
-                } catch (SQLException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
+            CompletableFuture<Void> insert = CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            write(engine, "INSERT INTO d.t VALUES (2)");
+                        } catch (SQLException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    },
+                    Threads.PER_TASK);
             await("the engine", () -> admin.state().originated().isPresent());
             assertThat(admin.state().originated()).contains(MariaDbTransactionId.parse("0-107-1"));
             assertThat(admin.closeForWrites(Duration.ofMillis(200))).isFalse();

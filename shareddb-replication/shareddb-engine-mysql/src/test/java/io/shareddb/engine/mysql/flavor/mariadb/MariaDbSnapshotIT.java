@@ -18,6 +18,7 @@ import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotWriter;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.testing.Tags;
+import io.shareddb.testing.Threads;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -122,7 +123,8 @@ class MariaDbSnapshotIT {
         for (TestEngine source : List.of(follower, leader)) {
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger written = new AtomicInteger();
-            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> writeUntilStopped(stop, written));
+            CompletableFuture<Void> writer =
+                    CompletableFuture.runAsync(() -> writeUntilStopped(stop, written), Threads.PER_TASK);
             ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             EnginePosition position;
             try {
