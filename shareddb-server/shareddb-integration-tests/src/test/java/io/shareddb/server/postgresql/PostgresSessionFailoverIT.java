@@ -341,11 +341,11 @@ class PostgresSessionFailoverIT {
         assertThat(replayed.query("COMMIT; SHOW app.n")).contains("COMMIT", "[1]");
         assertThat(numbering.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(expired.query("COMMIT")).containsAnyOf("ERROR 40001", "FATAL 25P03");
-        // The operator cannot convert tables that reference each other.
+        // The proxy cannot rewrite computed SQL, and the operator cannot convert tables that reference each other.
         replayed.succeed("""
                 DO $$ BEGIN
-                    CREATE UNLOGGED TABLE a (n int PRIMARY KEY);
-                    CREATE UNLOGGED TABLE b (n int PRIMARY KEY REFERENCES a);
+                    EXECUTE 'CREATE UN' || 'LOGGED TABLE a (n int PRIMARY KEY)';
+                    EXECUTE 'CREATE UN' || 'LOGGED TABLE b (n int PRIMARY KEY REFERENCES a)';
                     ALTER TABLE a ADD FOREIGN KEY (n) REFERENCES b;
                 END $$""");
         assertThat(staging.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
