@@ -48,7 +48,8 @@ public final class AccountReplacement {
         return tokens.is(verb, "CREATE")
                 && tokens.is(verb + 1, "OR")
                 && tokens.is(verb + 2, "REPLACE")
-                && tokens.is(verb + 3, "USER");
+                && tokens.is(verb + 3, "USER")
+                && !tokens.is(verb + 4, "IF"); // The engine refuses OR REPLACE with IF NOT EXISTS.
     }
 
     private static List<String> accountsWithCredentials(StatementTokens tokens, int from, int to) {
