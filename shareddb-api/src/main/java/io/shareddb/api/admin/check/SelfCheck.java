@@ -165,7 +165,8 @@ public final class SelfCheck {
                 markChecked(pendingDdl.get().seq());
             }
             if (plan.reseeds() && !report.differences().isEmpty()) {
-                Repair repair = new Repair(this, monitor, changes, findings, report, progress, clock);
+                DifferenceRepair repair =
+                        new DifferenceRepair(this, monitor, changes, findings, report, progress, clock);
                 report = plan.source().isPresent() ? repair.from(plan.source().get()) : repair.ofOutvotedFollowers();
                 publish(TITLE, report);
             }

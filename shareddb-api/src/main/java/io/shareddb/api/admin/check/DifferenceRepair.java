@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * all followers can make the same mistake, and the leader's disk can return old data. A repair therefore proceeds by
  * itself only where both agree. Not thread-safe; methods block.
  */
-final class Repair {
+final class DifferenceRepair {
     private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(30);
     private static final String SOURCE_ADVICE =
             " Read the report, and name the node with the right data: shareddb cluster check --source NODE.";
@@ -36,7 +36,7 @@ final class Repair {
     private final Progress progress;
     private final Clock clock;
 
-    Repair(
+    DifferenceRepair(
             SelfCheck check,
             ClusterMonitor monitor,
             ClusterChanges changes,
