@@ -1,5 +1,7 @@
 package io.shareddb.engine;
 
+import io.shareddb.engine.settings.EngineConfigurator;
+import io.shareddb.engine.settings.StartValues;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import java.io.IOException;
 import java.time.Duration;
@@ -84,6 +86,16 @@ public interface EngineProcess extends AutoCloseable {
     Engine administer();
 
     EngineFamily family();
+
+    /** Returns the access to the engine's settings, which is the same object across restarts. Does not block. */
+    default Optional<EngineConfigurator> configurator() {
+        return Optional.empty();
+    }
+
+    /** Returns the cluster's values with which a managed engine starts, or empty for an external engine. */
+    default Optional<StartValues> startValues() {
+        return Optional.empty();
+    }
 
     /**
      * Asks an external engine to store the cluster's voters, so that the list survives the loss of the node's data
