@@ -96,7 +96,13 @@ public record NodeStatus(
         /** The certificate for other nodes has expired, so the node depends on the connections that are still open. */
         CERTIFICATE_EXPIRED(""),
         /** A self-check has found that the data differs from the leader's. */
-        DIFFERS("");
+        DIFFERS(""),
+        /** An engine setting that affects results differs from the leader's, so the leader answers the reads. */
+        SETTING_DIFFERS(""),
+        /** The engine cannot take the cluster's value of such a setting, so the leadership should not move there. */
+        SETTING_REFUSED(""),
+        /** An engine setting changes with the engine's next start. */
+        PENDING_RESTART("pending restart");
 
         private final String text;
 
@@ -181,9 +187,9 @@ public record NodeStatus(
                         && peers.stream().anyMatch(PeerStatus::isWritableLeader));
     }
 
-    /** Returns whether reads run locally, or are forwarded only until the leader has confirmed a table. */
+    /** Returns whether reads run locally, or are forwarded because the engine's data or settings may differ. */
     public boolean answersReads() {
-        return readable || isQuarantined();
+        return readable || isQuarantined() || conditions.contains(Condition.SETTING_DIFFERS);
     }
 
     /** Returns whether the engine follows, but is not used because its data may differ from the leader's. */
@@ -219,6 +225,27 @@ public record NodeStatus(
     /** Returns a copy that reports long work on the data, or this status if {@code description} is empty. */
     public NodeStatus withProgress(String description) {
         return description.isEmpty() ? this : withCondition(Condition.LOADING_DATA, description);
+    }
+
+    /** Returns a copy for a node whose engine serves no reads. */
+    public NodeStatus withoutReads() {
+        return new NodeStatus(
+                state,
+                reason,
+                epoch,
+                leader,
+                writable,
+                false,
+                committedSeq,
+                appliedSeq,
+                lagSeconds,
+                operatorPid,
+                engine,
+                disk,
+                copyPercent,
+                conditions,
+                leaderPriority,
+                links);
     }
 
     /** Returns a copy of this status with the given disk status. */

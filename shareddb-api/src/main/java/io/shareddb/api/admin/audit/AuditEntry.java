@@ -30,7 +30,20 @@ public record AuditEntry(
         String result,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String reason,
         String request) {
+    private static final int MAX_TEXT_LENGTH = 300;
+
     AuditEntry withNumber(long newNumber) {
         return new AuditEntry(newNumber, at, user, address, client, node, action, result, reason, request);
+    }
+
+    /**
+     * Truncates the middle of a long text, so that padding cannot hide either end. Also replaces control characters,
+     * which could forge log lines.
+     */
+    public static String sanitize(String text) {
+        String truncated = text.length() > MAX_TEXT_LENGTH
+                ? text.substring(0, MAX_TEXT_LENGTH / 2) + "…" + text.substring(text.length() - MAX_TEXT_LENGTH / 2)
+                : text;
+        return truncated.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
     }
 }

@@ -59,17 +59,26 @@ public final class AuditWriter implements AutoCloseable {
 
     /** Records a change that a user made through the node's directory instead of the API. */
     public void addLocal(String command, String action) {
+        addDone("local", "shareddb", action, command);
+    }
+
+    /** Records a change that {@code account} made through the database's own protocol. */
+    public void addStatement(String account, String action) {
+        addDone(account, "database client", action, "");
+    }
+
+    private void addDone(String user, String client, String action, String request) {
         add(new AuditEntry(
                 0,
                 Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
-                "local",
+                AuditEntry.sanitize(user),
                 "",
-                "shareddb",
+                client,
                 node,
-                action,
+                AuditEntry.sanitize(action),
                 "done",
                 null,
-                command));
+                request));
     }
 
     public String node() {

@@ -1,5 +1,8 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.api.admin.settings.EngineReport;
+import io.shareddb.api.admin.settings.LocalEngineSettings;
+import java.util.function.BiConsumer;
 import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
@@ -99,6 +102,8 @@ public final class ClusterMonitor implements AutoCloseable {
     private volatile @Nullable NodeStatistics localStats;
     private volatile Map<String, Double> rates = Map.of();
     private volatile Supplier<Optional<ArchiveStatus>> archiveSource = Optional::empty;
+    private volatile Supplier<Optional<EngineReport>> engineReport = Optional::empty;
+    private volatile BiConsumer<NodeId, EngineReport> engineReportListener = (_, _) -> {};
     private volatile boolean backupsScheduled;
     private volatile Optional<ArchiveStatus> localArchive = Optional.empty();
     private long previousReads; // This field and those below are confined to the monitor thread.
@@ -404,6 +409,9 @@ public final class ClusterMonitor implements AutoCloseable {
             if (report.settings() != null) {
                 settings.applyIfNewer(report.settings());
             }
+            if (report.engineSettings() != null) {
+                engineReportListener.accept(node, report.engineSettings());
+            }
             BackupResults reportedResults = report.backups();
             if (reportedResults != null) {
                 updateBackupResults(reportedResults::merge);
@@ -434,7 +442,8 @@ public final class ClusterMonitor implements AutoCloseable {
                 selectRecent(operations.all(), clock.instant()),
                 localArchive.orElse(null),
                 backupResults(),
-                currentVersion);
+                currentVersion,
+                engineReport.get().orElse(null));
     }
 
     /**
@@ -491,6 +500,13 @@ public final class ClusterMonitor implements AutoCloseable {
 
     public void setBackupsScheduled(boolean scheduled) {
         backupsScheduled = scheduled;
+    }
+
+    /** Adds this node's engine settings to its reports, and passes those of other nodes to {@code listener}. */
+    public void watchEngineSettings(LocalEngineSettings local, BiConsumer<NodeId, EngineReport> listener) {
+        engineReport = () -> Optional.of(local.report());
+        engineReportListener = listener;
+        local.addListener(this::onReportChanged);
     }
 
     /** Sets the source of this node's archive status, which must not block. */

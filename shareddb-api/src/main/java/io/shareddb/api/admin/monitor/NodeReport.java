@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.api.admin.settings.EngineReport;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.settings.ChangedSettings;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param archive the state of the archive; null unless the node leads and has a backup target
  * @param backups the results of backups that the node knows of; null if the node is too old to have them
  * @param version the {@link ClusterMonitor#reportVersion} of this report; null if the node is too old to have one
+ * @param engineSettings the node's engine settings; null if the node is too old to have them
  */
 public record NodeReport(
         @Nullable NodeStatistics figures,
@@ -25,7 +27,8 @@ public record NodeReport(
         List<Operation> operations,
         @Nullable ArchiveStatus archive,
         @Nullable BackupResults backups,
-        @Nullable Long version) {
+        @Nullable Long version,
+        @Nullable EngineReport engineSettings) {
 
     public NodeReport {
         events = List.copyOf(events);

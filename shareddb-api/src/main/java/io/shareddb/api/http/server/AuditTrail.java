@@ -1,5 +1,7 @@
 package io.shareddb.api.http.server;
 
+import static io.shareddb.api.admin.audit.AuditEntry.sanitize;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.audit.AuditEntry;
 import io.shareddb.api.admin.audit.AuditWriter;
@@ -31,12 +33,12 @@ public final class AuditTrail implements RequestListener {
     private static final Set<String> SECRET_READS = Set.of("GET /v1/secrets/{name}", "GET /secret/{key}");
     private static final Set<String> DOWNLOADS = Set.of("GET /v1/backups/{id}/file", "GET /getbackupfile/{id}");
     private static final String SETTINGS = "PATCH /v1/settings";
+    private static final String ENGINE_SETTINGS = "PATCH /v1/engine/settings";
     private static final Set<String> LOGOUT = Set.of("DELETE /v1/login", "GET /logout");
     private static final Pattern FIRST_WORD =
             Pattern.compile("(?:[\\s(]++|/\\*.*?\\*/|(?:--|#)[^\\n]*+){0,20}+([A-Za-z]{1,20})", Pattern.DOTALL);
     private static final String QUERY = "POST /v1/query";
 
-    private static final int MAX_TEXT_LENGTH = 300;
 
     /** The only body fields that are recorded. None of them ever holds a secret. */
     private static final List<String> RECORDED_FIELDS = List.of(
@@ -203,6 +205,10 @@ public final class AuditTrail implements RequestListener {
             return first.lookingAt() ? action + ": " + first.group(1).toUpperCase(Locale.ROOT) : action.toString();
         }
         // No setting that can be changed at run time is secret.
+        if (succeeded && operation.equals(ENGINE_SETTINGS)) {
+            String node = fields.hasNonNull("node") ? " on " + fields.path("node").asText() : "";
+            return describeAction(actionName + node, SETTINGS, fields.path("values"), true);
+        }
         boolean settingsChanged = succeeded && operation.equals(SETTINGS);
         Iterable<String> names = settingsChanged ? fields::fieldNames : RECORDED_FIELDS;
         for (String name : names) {
@@ -219,14 +225,4 @@ public final class AuditTrail implements RequestListener {
         return action.toString();
     }
 
-    /**
-     * Truncates the middle of a long text, so that padding cannot hide either end. Also replaces control characters,
-     * which could forge log lines.
-     */
-    private static String sanitize(String text) {
-        String truncated = text.length() > MAX_TEXT_LENGTH
-                ? text.substring(0, MAX_TEXT_LENGTH / 2) + "…" + text.substring(text.length() - MAX_TEXT_LENGTH / 2)
-                : text;
-        return truncated.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
-    }
 }

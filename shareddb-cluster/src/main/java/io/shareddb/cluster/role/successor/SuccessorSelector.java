@@ -151,8 +151,8 @@ public final class SuccessorSelector {
     }
 
     /**
-     * Ranks a peer: 0 if it is ready to lead, 2 if it cannot lead, and 1 if its state is unknown, its disk is full or
-     * it is about to lose its vote.
+     * Ranks a peer: 0 if it is ready to lead, 2 if it cannot lead, and 1 if its state is unknown, its disk is full,
+     * its engine refuses a setting, or it is about to lose its vote.
      */
     private static int rank(PeerStatus peer) {
         if (peer.member().kind() == NodeKind.WITNESS) {
@@ -166,9 +166,10 @@ public final class SuccessorSelector {
                 || peer.lastKnown().conditions().contains(NodeStatus.Condition.DISK_SLOW)) {
             return 2;
         }
-        boolean diskFull = disk != null && disk.level() == DiskLevel.REFUSE;
+        boolean lastResort = (disk != null && disk.level() == DiskLevel.REFUSE)
+                || peer.lastKnown().conditions().contains(NodeStatus.Condition.SETTING_REFUSED);
         return switch (peer.lastKnown().state()) {
-            case FOLLOWING, LEADING -> diskFull || peer.member().kind() == NodeKind.REPLICA ? 1 : 0;
+            case FOLLOWING, LEADING -> lastResort || peer.member().kind() == NodeKind.REPLICA ? 1 : 0;
             case STARTING -> 1;
             case STALLED, RESEEDING, DRAINING, STOPPED, FAILED -> 2;
         };

@@ -27,6 +27,7 @@ public final class ManagementCommands {
                         ClusterCommands.group(recover),
                         NodeCommands.group(),
                         SettingCommands.group(),
+                        EngineSettingCommands.group(),
                         OperationCommands.group(),
                         ActivityCommands.eventGroup(),
                         ActivityCommands.sessionGroup(),

@@ -1,5 +1,6 @@
 package io.shareddb.node.admin;
 
+import io.shareddb.api.admin.settings.EngineSettingsStore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.settings.ChangedSettings;
@@ -43,6 +44,7 @@ public final class RuntimeSettings implements SettingsService {
 
     private final NodeConfig startupConfig;
     private final StateStore store;
+    private final EngineSettingsStore engine;
     private final CertificateWatcher certificates;
     private final List<Consumer<NodeConfig>> listeners = new ArrayList<>(); // Guarded by this.
     private ChangedSettings changed; // Guarded by this.
@@ -56,6 +58,7 @@ public final class RuntimeSettings implements SettingsService {
     public RuntimeSettings(NodeConfig startupConfig, StateStore store, CertificateWatcher certificates) {
         this.startupConfig = startupConfig;
         this.store = store;
+        this.engine = new EngineSettingsStore(store);
         this.certificates = certificates;
         this.changed = read(store);
         this.current = applyChanges(changed);
@@ -110,6 +113,11 @@ public final class RuntimeSettings implements SettingsService {
     /** Returns the store for this node's small state documents. */
     public StateStore store() {
         return store;
+    }
+
+    /** Returns this node's copy of the cluster's engine settings. */
+    public EngineSettingsStore engine() {
+        return engine;
     }
 
     /** Returns the current configuration. */

@@ -1,5 +1,9 @@
 package io.shareddb.node.management;
 
+import io.shareddb.api.admin.settings.EngineSettings;
+import io.shareddb.api.admin.settings.EngineSettingsSync;
+import io.shareddb.api.admin.settings.LocalEngineSettings;
+import io.shareddb.api.v1.cluster.EngineSettingsEndpoints;
 import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.admin.backup.BackupFeature;
 import io.shareddb.api.admin.check.CheckScheduler;
@@ -72,8 +76,9 @@ import javax.net.ssl.SSLContext;
  * @param monitor the cluster monitor, which the node must start
  * @param audit records changes in the audit log
  * @param backups the backups, whose archiving the node must stop before its log
+ * @param engineSettings the engine settings, to which the node must attach its engine
  */
-public record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit, BackupFeature backups) {
+public record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit, BackupFeature backups, EngineSettings engineSettings) {
 
     /**
      * The parts of a node on which the API depends.
@@ -85,6 +90,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
      */
     public record Node(
             RuntimeSettings settings,
+            LocalEngineSettings engineSettings,
             ManagementService service,
             CurrentMember member,
             NodeProxy proxy,
@@ -189,6 +195,9 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
 
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());
+        AuditWriter audit = access.access().audit().orElseThrow();
+        EngineSettings engineSettings = engineSettings(node, nodes, cluster.monitor(), audit, closer);
+        features.add(new EngineSettingsEndpoints(engineSettings, cluster.monitor()));
         features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
         BackupFeature backups = closer.register(
                 "backups",
@@ -232,8 +241,18 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         return new ManagementApi(
                 closer.register("management API", server),
                 cluster.monitor(),
-                access.access().audit().orElseThrow(),
-                backups);
+                audit,
+                backups,
+                engineSettings);
+    }
+
+    private static EngineSettings engineSettings(
+            Node node, NodeRequests nodes, ClusterMonitor monitor, AuditWriter audit, Closer closer) {
+        LocalEngineSettings local = node.engineSettings();
+        EngineSettingsSync sync =
+                closer.register("engine settings", new EngineSettingsSync(local, nodes, node.localName()));
+        monitor.watchEngineSettings(local, sync::onPeerReport);
+        return new EngineSettings(local, sync, new EngineSettingsHost(monitor, audit, node::nameOf));
     }
 
     private static List<EndpointGroup> historyEndpoints(Node node, NodeRequests nodes, SqlConnections sqlConnections) {

@@ -1,5 +1,6 @@
 package io.shareddb.node.proxy;
 
+import java.util.function.UnaryOperator;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -62,7 +63,19 @@ public final class ProxyView implements ProxyHost {
     private final RestoreFence fence = new RestoreFence();
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
 
-    public ProxyView(NodeId localId, CurrentMember member, HttpPeerClient peers) {
+    private final UnaryOperator<RoleView> restriction;
+
+    // Guarded by this, because the role and the restriction change on different threads.
+    private RoleView unrestricted = FORMING;
+    private RoleView announced = FORMING;
+
+    /**
+     * Creates a view.
+     *
+     * @param restriction withdraws the reads from a role if the engine's settings demand it
+     */
+    public ProxyView(NodeId localId, CurrentMember member, HttpPeerClient peers, UnaryOperator<RoleView> restriction) {
+        this.restriction = restriction;
         this.localId = localId;
         this.member = member;
         this.peers = peers;
@@ -72,7 +85,21 @@ public final class ProxyView implements ProxyHost {
     /** Passes a change of the node's role to the listeners. */
     public void roleChanged(RoleView role) {
         leaderSeq.abandon(new OperationException("the leader may have changed"));
-        listeners.forEach(listener -> listener.accept(role));
+        announce(role);
+    }
+
+    /** Notifies the listeners if the restriction has changed the role. */
+    public synchronized void restrictionChanged() {
+        if (!restriction.apply(unrestricted).equals(announced)) {
+            announce(unrestricted);
+        }
+    }
+
+    private synchronized void announce(RoleView role) {
+        RoleView next = restriction.apply(role);
+        unrestricted = role;
+        announced = next;
+        listeners.forEach(listener -> listener.accept(next));
     }
 
     @Override
@@ -83,7 +110,7 @@ public final class ProxyView implements ProxyHost {
 
     @Override
     public RoleView role() {
-        return member.get().map(joined -> joined.role().view()).orElse(FORMING);
+        return member.get().map(joined -> restriction.apply(joined.role().view())).orElse(FORMING);
     }
 
     public RestoreFence fence() {

@@ -1,5 +1,6 @@
 package io.shareddb.node.runtime;
 
+import io.shareddb.api.admin.settings.LocalEngineSettings;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.backup.archive.RecoveryCheck;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
@@ -120,6 +121,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final EngineProbe engineProbe;
     private final Bootstrap.BootstrapEngine bootstrapEngine;
     private final Bootstrap bootstrap;
+    private final LocalEngineSettings engineSettings;
     private final ProxyView view;
     private final LoginProbe loginProbe = new LoginProbe();
     private final Thread joinThread;
@@ -193,7 +195,9 @@ public final class NodeRuntime implements AutoCloseable {
                     peerClient,
                     store,
                     start -> RaftReplicatedLog.reset(layout.log(), start.position(), start.members(), start.payload()));
-            view = new ProxyView(self.id(), member, peerClient);
+            engineSettings = new LocalEngineSettings(self.id(), self.name(), settings.engine());
+            view = new ProxyView(self.id(), member, peerClient, engineSettings::restrict);
+            engineSettings.addListener(view::restrictionChanged);
 
             ClientAddresses clients = clientAddresses();
             PortTls tls = PortTls.of(config, certificates);
@@ -209,6 +213,7 @@ public final class NodeRuntime implements AutoCloseable {
             management = ManagementApi.start(
                     new ManagementApi.Node(
                             settings,
+                            engineSettings,
                             new ManagementHandler(
                                     config.cluster().name(), self, local, member, this::status, peerClient, promoter),
                             member,
@@ -424,6 +429,7 @@ public final class NodeRuntime implements AutoCloseable {
             Optional<EngineProcess> engine = isWitness()
                     ? Optional.empty()
                     : Optional.of(engineFactory.create(membership, local, trust.peerKeys(), member::setWaitReason));
+            engine.ifPresent(created -> attachSettings(created, membership));
             ClusterMember joined = new ClusterMember(
                     config,
                     membership,
@@ -446,6 +452,7 @@ public final class NodeRuntime implements AutoCloseable {
                     current -> joined.flowControl().setMaxLag(current.limits().flowControlLag()));
             proxy.observe(joined.history());
             joined.tunnels().serve(ClientEndpoint.TUNNEL_SERVICE, proxy.endpoint()::acceptTunnel);
+            joined.role().addListener(management.engineSettings().sync()::onRole);
             joined.role().addListener(view::roleChanged);
             initialData.watch(joined);
             joined.role().addListener(management.monitor().roleListener());
@@ -458,6 +465,13 @@ public final class NodeRuntime implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             failure.complete(e);
         }
+    }
+
+    private void attachSettings(EngineProcess engine, Membership membership) {
+        if (self.id().equals(membership.adopted()) && membership.rebuild() == null && !local.hasCreatedLog()) {
+            settings.engine().expectAdoption();
+        }
+        management.engineSettings().attach(engine, management.monitor().idleDetector());
     }
 
     /** The refusal is permanent, because the copy would otherwise take over at the original's next restart. */
@@ -531,7 +545,7 @@ public final class NodeRuntime implements AutoCloseable {
             if (certificates.hasExpired(CertificateUse.NODE)) {
                 current = current.withCondition(Condition.CERTIFICATE_EXPIRED, "");
             }
-            return addLoginProblem(current).withWarning(certificates.warning());
+            return engineSettings.addTo(addLoginProblem(current)).withWarning(certificates.warning());
         }
         Throwable cause = failure.getNow(null);
         String reason = cause == null ? inactiveReason : String.valueOf(cause.getMessage());
