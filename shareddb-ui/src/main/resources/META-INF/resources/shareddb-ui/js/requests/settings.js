@@ -30,6 +30,22 @@ export function saveSettings(values) {
 }
 
 /** @type {() => Request} */
+export const engineSettings = () => get('/v1/engine/settings', 'engine-setting list --all');
+
+/**
+ * @param {string} name
+ * @param {string | null} value null resets the setting
+ * @param {string} node empty for all nodes
+ * @returns {Request}
+ */
+export function changeEngineSetting(name, value, node) {
+  const command = value === null ? `reset ${shellQuote(name)}` : `set ${shellQuote(`${name}=${value}`)}`;
+  const target = node ? { node } : {};
+  const body = { values: { [name]: value }, ...target };
+  return endpoint('PATCH', '/v1/engine/settings', { body, cli: `engine-setting ${command}${flags(target)}` });
+}
+
+/** @type {() => Request} */
 export const access = () => get('/v1/access', 'setting access');
 /** @type {(address: string) => Request} */
 export const checkAddress = (address) => get('/v1/access/check', `setting check-address ${shellQuote(address)}`, { address });
