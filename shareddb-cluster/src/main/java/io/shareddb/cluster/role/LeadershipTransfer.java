@@ -57,6 +57,11 @@ final class LeadershipTransfer {
         backOff.recordFailure();
     }
 
+    /** Wakes the role when the back-off has elapsed. */
+    void scheduleRetry() {
+        backOff.wakeWhenDue(context.wake());
+    }
+
     /** Ends the back-off. */
     void allowRetry() {
         backOff.reset();

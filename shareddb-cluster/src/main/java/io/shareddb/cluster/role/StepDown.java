@@ -163,7 +163,7 @@ final class StepDown {
         }
         if (candidates.isEmpty()) {
             transfer.delayRetry();
-            transfer.isRetryDue();
+            transfer.scheduleRetry();
             return;
         }
         NodeId to = candidates.get(transferAttempts++ % candidates.size());

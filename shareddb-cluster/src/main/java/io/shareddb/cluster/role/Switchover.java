@@ -6,8 +6,6 @@ import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.successor.SuccessorSelector;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.RelayEngine;
-import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.Clients.Work.Kind;
 import io.shareddb.log.NodeId;
@@ -66,7 +64,12 @@ final class Switchover {
         /** Aborts client work after one attempt. Keeps leadership only if no other node takes it. */
         FORCE,
         /** Waits for a limited time, and then gives up leadership in any case. */
-        LEAVE
+        LEAVE;
+
+        /** Returns the mode after a request has joined. Only a forced request changes it, and a stop stays a stop. */
+        Mode joinedBy(Mode requested) {
+            return requested == FORCE && this != LEAVE ? FORCE : this;
+        }
     }
 
     private enum Phase {
@@ -174,7 +177,7 @@ final class Switchover {
             return;
         }
         if (isActive()) {
-            mode = requestedMode.compareTo(mode) > 0 ? requestedMode : mode;
+            mode = mode.joinedBy(requestedMode);
             forced |= requestedMode == Mode.FORCE;
         } else {
             begin(target, requestedMode, SWITCHOVER_PATIENCE);
@@ -246,7 +249,6 @@ final class Switchover {
 
     void cancelDrain() {
         if (mode == Mode.DRAIN && isActive() && !isClosedForWrites()) {
-            check.cancel();
             result.completeExceptionally(new OperationException("the node was resumed"));
             enter(Phase.NONE);
         }
@@ -271,7 +273,7 @@ final class Switchover {
 
     /** A replica set's engine waits for the other engines by itself, and a node that stops cannot wait forever. */
     private boolean needsConfirmation() {
-        return !(dependencies.engine() instanceof ReplicaSetProcess) && (mode != Mode.LEAVE || canWait());
+        return !dependencies.engine().replicatesItself() && (mode != Mode.LEAVE || canWait());
     }
 
     private void findSuccessor() {
@@ -324,6 +326,7 @@ final class Switchover {
         return mode != Mode.IF_QUIET && !mayAbortWork() && !backOff.remaining().isZero();
     }
 
+    /** Proceeds to the next phase of a node that still leads, and tells the clients. */
     private void enter(Phase next) {
         if (isHoldingClients()) {
             backOff.recordHold(executor.nanoTime() - phaseSinceNanos);
@@ -331,6 +334,12 @@ final class Switchover {
                 backOff.recordFailure();
             }
         }
+        transitionTo(next);
+        publish.run();
+    }
+
+    /** Changes the phase, and resets all state that belongs to the previous one. No other method assigns the phase. */
+    private void transitionTo(Phase next) {
         phase = next;
         clientWork = null;
         workPoll = null;
@@ -339,7 +348,9 @@ final class Switchover {
         if (next == Phase.NONE || isClosedForWrites()) {
             awaited = "";
         }
-        publish.run();
+        if (next == Phase.NONE) {
+            check.cancel();
+        }
     }
 
     private void quiesce() {
@@ -510,7 +521,7 @@ final class Switchover {
                 (executor.nanoTime() - phaseSinceNanos) / 1_000_000,
                 closedCleanly);
         // The log does not carry the latest writes of a replica set's engine to the successor.
-        boolean mayLoseWrites = !closedCleanly && dependencies.engine() instanceof ReplicaSetProcess;
+        boolean mayLoseWrites = !closedCleanly && dependencies.engine().replicatesItself();
         if (!mayLoseWrites || mayAbortWork()) {
             transferToNextSuccessor("no other node can lead now", this::awaitSuccessor);
         } else if (mode == Mode.IF_QUIET) {
@@ -575,10 +586,7 @@ final class Switchover {
 
     private void reopen() {
         try {
-            if (supervisor.engine()
-                    instanceof RelayEngine engine) { // A replica set's engine needs an election instead.
-                engine.openForWrites();
-            }
+            supervisor.engine().reopenForWrites();
         } catch (RuntimeException e) {
             log.warn(
                     "{}: cannot make the engine writable again; killing it: {}",
@@ -596,9 +604,7 @@ final class Switchover {
         if (!isActive()) {
             return;
         }
-        phase = Phase.NONE;
-        awaited = "";
-        check.cancel();
+        transitionTo(Phase.NONE); // The caller publishes the new role, and an interrupted hold is no failed attempt.
         if (transfer.isPending()) {
             return; // The transfer's callback completes the result.
         }

@@ -50,6 +50,11 @@ public final class StorageManager {
 
         /** Lets the leader's engine purge its own copy of the logged transactions. */
         void trimEngine();
+
+        /** Returns whether the engine has been working on {@link #trimEngine} for several seconds. Does not block. */
+        default boolean isEngineStuck() {
+            return false;
+        }
     }
 
     private final String nodeName;
@@ -109,10 +114,10 @@ public final class StorageManager {
 
     /**
      * Returns whether another node should lead, because the local disk is nearly full and a quorum has healthy disks.
-     * Cheap to call.
+     * The same holds while the engine still waits for space that has been freed. Cheap to call.
      */
     public boolean shouldSwitchOver() {
-        return shouldSwitchOver;
+        return shouldSwitchOver || (wasRecentlyFull() && history.isEngineStuck());
     }
 
     /**

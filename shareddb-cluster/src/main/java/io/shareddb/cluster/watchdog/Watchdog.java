@@ -2,24 +2,19 @@ package io.shareddb.cluster.watchdog;
 
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.role.Role;
+import io.shareddb.cluster.policy.BadDiskPolicy;
+import io.shareddb.cluster.policy.PolicyContext;
 import io.shareddb.cluster.role.health.Fence;
-import io.shareddb.cluster.role.successor.SuccessorSelector;
 import io.shareddb.cluster.storage.DiskProbe;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.io.IdleDetector;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Judges this node from outside the threads that may hang. A node whose log thread, role thread or disk makes no
- * progress gets a {@link Fence}, and a leader with a failed disk gives up its leadership.
+ * progress gets a {@link Fence}, and a leader with a failed disk follows the {@link BadDiskPolicy}.
  *
  * <p>The watchdog needs a thread of its own. It takes no step that touches a disk or waits for another thread, and it
  * logs only after it has acted, because the log messages may go to the disk that hangs. Not thread-safe.
@@ -53,27 +48,10 @@ public final class Watchdog {
     /** The time for which the log may hang on a leader that no other node could replace. */
     private static final Duration LAST_RESORT_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
-
-    /**
-     * The parts of the node that the watchdog observes. No supplier may block.
-     *
-     * @param committedSeq supplies the last transaction that this node knows to be committed
-     * @param peers supplies the last known status of the other members, which does not depend on the Raft log
-     * @param nanoTime a monotonic clock, in nanoseconds
-     */
-    public record Dependencies(
-            NodeId selfId,
-            Role role,
-            ReplicatedLog log,
-            BooleanSupplier isLogStarted,
-            LongSupplier committedSeq,
-            DiskProbe disk,
-            Supplier<List<PeerStatus>> peers,
-            IdleDetector idleDetector,
-            LongSupplier nanoTime) {}
-
-    private final Dependencies node;
+    private final PolicyContext node;
+    private final LongSupplier committedSeq;
+    private final DiskProbe disk;
+    private final BadDiskPolicy badDisk;
     private final Duration leaderTimeout;
     private final Duration logTimeout;
 
@@ -85,15 +63,24 @@ public final class Watchdog {
     private int suspiciousChecks;
     private Optional<String> fenceReason = Optional.empty();
     private @Nullable CompletableFuture<Long> quorumCheck;
-    private CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
-    private int transferAttempts;
 
     /**
      * Creates a watchdog. A node whose log thread hangs is fenced when an isolated node would refuse reads: after
      * {@code leaderTimeout} and {@code leaderWait} together.
+     *
+     * @param committedSeq supplies the last transaction that this node knows to be committed; must not block
      */
-    public Watchdog(Dependencies node, Duration leaderTimeout, Duration leaderWait) {
+    public Watchdog(
+            PolicyContext node,
+            LongSupplier committedSeq,
+            DiskProbe disk,
+            BadDiskPolicy badDisk,
+            Duration leaderTimeout,
+            Duration leaderWait) {
         this.node = node;
+        this.committedSeq = committedSeq;
+        this.disk = disk;
+        this.badDisk = badDisk;
         this.leaderTimeout = leaderTimeout;
         this.logTimeout = leaderTimeout.plus(leaderWait.compareTo(MIN_LEADER_WAIT) > 0 ? leaderWait : MIN_LEADER_WAIT);
         this.viewCurrentNanos = node.nanoTime().getAsLong();
@@ -102,22 +89,20 @@ public final class Watchdog {
     /** Examines the node, and raises, updates or lifts its fence. Does not block. */
     public void check() {
         RoleView view = node.role().publishedView();
-        Optional<LogState> logState =
-                node.isLogStarted().getAsBoolean() ? Optional.of(node.log().state()) : Optional.empty();
+        Optional<LogState> logState = node.logState();
         Optional<NodeStatus> otherLeader = findOtherLeader();
-        if (fenceReason.isPresent() || !ping.isDone() || node.disk().isSlow()) {
+        if (fenceReason.isPresent() || !ping.isDone() || disk.isSlow()) {
             node.idleDetector().recordActivity();
         }
         observe(view, logState);
 
         Optional<String> before = fenceReason;
-        boolean diskHung = node.disk().isHung();
+        boolean diskHung = disk.isHung();
         updateFenceReason(findHang(view, otherLeader, diskHung).filter(hang -> !mayWaitOutHang(view, logState)), view);
         node.role().excuseEngine(diskHung || fenceReason.isPresent());
         node.role().setFence(fenceReason.map(reason -> fence(reason, otherLeader)));
-        Optional<NodeId> successor =
-                logState.filter(state -> mustStepDown(state, otherLeader)).flatMap(this::stepDown);
-
+        Optional<NodeId> successor = logState.filter(state -> !hasLaterEpoch(otherLeader, state.term()))
+                .flatMap(state -> badDisk.stepDownIfFailed(state, fenceReason.isPresent()));
         logChange(before, view);
         successor.ifPresent(to -> log.warn("{} transfers leadership to {}: its disk has failed", node.selfId(), to));
     }
@@ -148,7 +133,7 @@ public final class Watchdog {
         if (isCurrent || view.state() == NodeState.DRAINING) { // A node that stops waits for its engine to exit.
             viewCurrentNanos = now;
         }
-        long seq = node.committedSeq().getAsLong();
+        long seq = committedSeq.getAsLong();
         if (seq != lastSeq) {
             lastSeq = seq;
             lastCommitNanos = now;
@@ -176,7 +161,7 @@ public final class Watchdog {
      * nothing for a while if the peers show that no other node leads or could lead.
      */
     private boolean mayWaitOutHang(RoleView view, Optional<LogState> logState) {
-        boolean overdue = node.disk().failure().isPresent() || hasElapsed(LAST_RESORT_TIMEOUT, pingSentNanos);
+        boolean overdue = disk.failure().isPresent() || hasElapsed(LAST_RESORT_TIMEOUT, pingSentNanos);
         return view.writable()
                 && fenceReason.isEmpty()
                 && !overdue
@@ -189,14 +174,7 @@ public final class Watchdog {
                 .allMatch(peer -> peer.reachable()
                         && peer.lastKnown() != null
                         && peer.lastKnown().epoch() <= view.epoch());
-        return allAgree && state.ready() && readySuccessors(state).isEmpty();
-    }
-
-    private List<NodeId> readySuccessors(LogState state) {
-        List<PeerStatus> peers = node.peers().get();
-        return SuccessorSelector.candidates(node.selfId(), state, peers).stream()
-                .filter(candidate -> SuccessorSelector.isReady(candidate, peers))
-                .toList();
+        return allAgree && state.ready() && node.readySuccessors(state).isEmpty();
     }
 
     private static boolean hasLaterEpoch(Optional<NodeStatus> otherLeader, long epoch) {
@@ -229,29 +207,6 @@ public final class Watchdog {
             quorumCheck = node.log().readBarrier().toCompletableFuture();
         }
         return quorumCheck.isDone() && !quorumCheck.isCompletedExceptionally();
-    }
-
-    private boolean mustStepDown(LogState state, Optional<NodeStatus> otherLeader) {
-        boolean diskFailed = node.disk().failure().isPresent()
-                || (fenceReason.isPresent() && node.disk().isHung());
-        return diskFailed && state.ready() && !hasLaterEpoch(otherLeader, state.term()) && transfer.isDone();
-    }
-
-    /**
-     * Asks the log directly for a transfer, because the role thread may be waiting for the same disk. The leadership
-     * stays here unless another node is ready, so a fault that all nodes share does not move it.
-     *
-     * @return the node that was asked to take over
-     */
-    private Optional<NodeId> stepDown(LogState state) {
-        List<NodeId> ready = readySuccessors(state);
-        if (ready.isEmpty()) {
-            return Optional.empty();
-        }
-        transferAttempts = transfer.isCompletedExceptionally() ? transferAttempts + 1 : 0;
-        NodeId successor = ready.get(transferAttempts % ready.size());
-        transfer = node.log().transferLeadership(successor, TRANSFER_TIMEOUT).toCompletableFuture();
-        return Optional.of(successor);
     }
 
     private void logChange(Optional<String> before, RoleView view) {

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.FakeDiskProbe;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
+import io.shareddb.cluster.policy.BadDiskPolicy;
+import io.shareddb.cluster.policy.ForcedSwitchover;
+import io.shareddb.cluster.policy.PolicyContext;
 import io.shareddb.cluster.watchdog.Watchdog;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
@@ -21,17 +24,19 @@ import org.junit.jupiter.api.Test;
 class HangingNodeTest {
     private final RoleFixture node = new RoleFixture();
     private final FakeDiskProbe disk = new FakeDiskProbe();
+    private final PolicyContext context = new PolicyContext(
+            LOCAL_ID,
+            node.role,
+            node.log,
+            () -> node.logStarted,
+            () -> node.peers,
+            node.idleDetector,
+            node.executor::nanoTime);
     private final Watchdog watchdog = new Watchdog(
-            new Watchdog.Dependencies(
-                    LOCAL_ID,
-                    node.role,
-                    node.log,
-                    () -> node.logStarted,
-                    () -> node.history.committed().seq(),
-                    disk,
-                    () -> node.peers,
-                    node.idleDetector,
-                    node.executor::nanoTime),
+            context,
+            () -> node.history.committed().seq(),
+            disk,
+            new BadDiskPolicy(context, disk, () -> false, new ForcedSwitchover(context)),
             Duration.ofSeconds(1),
             Duration.ofSeconds(10));
 

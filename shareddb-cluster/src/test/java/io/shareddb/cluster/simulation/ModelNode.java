@@ -13,6 +13,14 @@ import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
+import io.shareddb.cluster.policy.BadDiskPolicy;
+import io.shareddb.cluster.policy.DonorPolicy;
+import io.shareddb.cluster.policy.ForcedSwitchover;
+import io.shareddb.cluster.policy.LeaderReturn;
+import io.shareddb.cluster.policy.LogEventRouter;
+import io.shareddb.cluster.policy.MemberPolicies;
+import io.shareddb.cluster.policy.PolicyContext;
+import io.shareddb.cluster.policy.VoterRecorder;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.NodeRole;
@@ -416,6 +424,10 @@ final class ModelNode {
         private final RoleStatus status;
         private final StorageManager storage;
         private final FakeDiskProbe diskProbe = new FakeDiskProbe();
+        private final LogEventRouter logEvents;
+        private final DonorPolicy donors;
+        private final ForcedSwitchover forcedSwitchover;
+        private final MemberPolicies policies;
         private final Watchdog watchdog;
         private boolean logStarted;
         private boolean failed;
@@ -457,6 +469,8 @@ final class ModelNode {
                     reason -> onFatal(new RemovedException(localMember.id(), reason)));
             replacement = new LogReplacement(
                     local, poller::statuses, peers::remove, this::stepDown, replaced -> restartWithNewId());
+            logEvents = new LogEventRouter(local, replacement, this::currentRole, this::onLogFailure);
+            donors = new DonorPolicy(poller::statuses, Optional::empty);
             proxy = new ModelProxy(
                     localMember.id(), engine, history, environment.ledger(), process, environment.random());
             RoleDependencies dependencies = new RoleDependencies(
@@ -467,7 +481,7 @@ final class ModelNode {
                     history,
                     this::connectCapture,
                     () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
-                    new SnapshotInstaller(poller::statuses, () -> history.firstSeq() - 1, this::openSnapshot),
+                    new SnapshotInstaller(donors::donors, () -> history.firstSeq() - 1, this::openSnapshot),
                     store,
                     poller::statuses,
                     peers::confirmApplied,
@@ -499,19 +513,34 @@ final class ModelNode {
                     poller::statuses,
                     environment.directory().resolve(localMember.id().value() + ".ages"),
                     environment.time()::nanos);
+            PolicyContext context = new PolicyContext(
+                    localMember.id(),
+                    role,
+                    log,
+                    () -> logStarted,
+                    poller::statuses,
+                    idleDetector,
+                    environment.time()::nanos);
+            forcedSwitchover = new ForcedSwitchover(context);
+            BadDiskPolicy badDisk = new BadDiskPolicy(context, diskProbe, storage::shouldSwitchOver, forcedSwitchover);
+            MemberPolicies.guardChanges(membership, role);
+            policies = new MemberPolicies(
+                    membership,
+                    new VoterRecorder(context, directory, Optional.empty()),
+                    replacement,
+                    badDisk,
+                    new LeaderReturn(context, directory, status::status, log::followersInSync, Duration.ofSeconds(5)));
             watchdog = new Watchdog(
-                    new Watchdog.Dependencies(
-                            localMember.id(),
-                            role,
-                            log,
-                            () -> logStarted,
-                            () -> history.committed().seq(),
-                            diskProbe,
-                            poller::statuses,
-                            idleDetector,
-                            environment.time()::nanos),
+                    context,
+                    () -> history.committed().seq(),
+                    diskProbe,
+                    badDisk,
                     settings.leaderTimeout(),
                     LEADER_WAIT);
+        }
+
+        private NodeRole currentRole() {
+            return role;
         }
 
         private RoleSettings settings(long replayLimit) {
@@ -539,9 +568,7 @@ final class ModelNode {
         }
 
         private void stepDown() {
-            if (role.view().writable()) {
-                var _ = role.transferLeadership(Optional.empty(), false);
-            }
+            forcedSwitchover.attempt();
         }
 
         /** Restarts the operator process under a new node id. */
@@ -592,8 +619,7 @@ final class ModelNode {
             process.scheduleRepeatedly(Watchdog.INTERVAL, watchdog::check);
             process.scheduleRepeatedly(PEER_POLL_INTERVAL, () -> {
                 poller.poll();
-                membership.tick(learner -> true);
-                replacement.tick();
+                policies.poll();
             });
             process.scheduleRepeatedly(HISTORY_POLL_INTERVAL, this::pollHistory);
             process.scheduleRepeatedly(STORAGE_POLL_INTERVAL, () -> {
@@ -735,37 +761,30 @@ final class ModelNode {
         @Override
         public void onLeader(long term) {
             environment.ledger().recordLeader(term, localMember.id());
-            role.leadershipListener().onLeader(term);
+            logEvents.onLeader(term);
         }
 
         @Override
         public void onNotLeader(long term) {
-            role.leadershipListener().onNotLeader(term);
+            logEvents.onNotLeader(term);
         }
 
         @Override
         public void onLeaderChanged(Optional<NodeId> leader, long term) {
             leader.ifPresent(node -> environment.ledger().recordLeader(term, node));
-            role.leadershipListener().onLeaderChanged(leader, term);
+            logEvents.onLeaderChanged(leader, term);
         }
 
         @Override
         public void onReseedRequired(long firstAvailable) {
-            role.leadershipListener().onReseedRequired(firstAvailable);
-            replacement.request("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
+            logEvents.onReseedRequired(firstAvailable);
         }
 
         @Override
         public void onFatal(Throwable cause) {
             environment.trace().accept(localMember.id() + ": " + cause);
-            if (cause instanceof RemovedException && replacement.isRequested()) {
-                replacement.onRemoved();
-            } else if (cause instanceof RemovedException) {
-                removed = true;
-            } else {
-                onLogFailure(cause);
-            }
-            role.leadershipListener().onFatal(cause);
+            removed |= cause instanceof RemovedException && !replacement.isRequested();
+            logEvents.onFatal(cause);
         }
     }
 

@@ -50,4 +50,10 @@ public interface Engine {
      * @return false if the timeout elapsed first
      */
     boolean closeForWrites(Duration timeout);
+
+    /**
+     * Reverses {@link #closeForWrites} on a node that remains the leader. An engine that becomes writable only through
+     * an election does nothing.
+     */
+    default void reopenForWrites() {}
 }

@@ -63,6 +63,14 @@ public interface EngineProcess extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Returns whether the engines replicate among themselves instead of through the log. The log then does not carry
+     * this engine's latest writes to a successor, and {@link Engine#closeForWrites} waits for the other engines.
+     */
+    default boolean replicatesItself() {
+        return false;
+    }
+
     /** Kills the process with {@code kill -9} and waits until it has exited. Idempotent. */
     void kill();
 

@@ -70,6 +70,11 @@ public interface RelayEngine extends Engine {
     /** Allows client writes and scheduled jobs. The capture must be connected. */
     void openForWrites();
 
+    @Override
+    default void reopenForWrites() {
+        openForWrites();
+    }
+
     /**
      * Replicates the server-wide settings that clients change and that the transactions do not contain: the leader
      * records them, and a follower applies them. Call this method periodically while the engine leads or follows. It is

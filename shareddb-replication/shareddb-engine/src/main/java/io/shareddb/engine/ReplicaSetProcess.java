@@ -15,5 +15,10 @@ public interface ReplicaSetProcess extends EngineProcess {
     boolean isEmpty();
 
     @Override
+    default boolean replicatesItself() {
+        return true;
+    }
+
+    @Override
     ReplicaSetEngine administer();
 }

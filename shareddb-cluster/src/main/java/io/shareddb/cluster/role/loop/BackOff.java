@@ -39,13 +39,17 @@ public final class BackOff {
         nextAttemptNanos = executor.nanoTime();
     }
 
+    /** Schedules {@code wake} for the time when the next attempt may start. */
+    public void wakeWhenDue(Runnable wake) {
+        executor.schedule(Duration.ofNanos(Math.max(0, nextAttemptNanos - executor.nanoTime())), wake);
+    }
+
     /** Returns whether the next attempt may start. Otherwise schedules {@code wake} for the time when it may. */
     public boolean isDue(Runnable wake) {
-        long remainingNanos = nextAttemptNanos - executor.nanoTime();
-        if (remainingNanos <= 0) {
+        if (nextAttemptNanos - executor.nanoTime() <= 0) {
             return true;
         }
-        executor.schedule(Duration.ofNanos(remainingNanos), wake);
+        wakeWhenDue(wake);
         return false;
     }
 }

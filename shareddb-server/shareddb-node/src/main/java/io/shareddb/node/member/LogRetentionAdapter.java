@@ -77,7 +77,8 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
      * Returns whether the engine is too busy even to list its log files. This happens while it writes a very large
      * transaction or waits for disk space.
      */
-    boolean isEngineStuck() {
+    @Override
+    public boolean isEngineStuck() {
         long startNanos = trimmingSinceNanos;
         return trimming.get() && System.nanoTime() - startNanos > STUCK_THRESHOLD.toNanos();
     }

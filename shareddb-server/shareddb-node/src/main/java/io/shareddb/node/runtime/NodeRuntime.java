@@ -53,6 +53,7 @@ import io.shareddb.node.lifecycle.Preloader;
 import io.shareddb.node.management.ManagementApi;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.node.member.CurrentMember;
+import io.shareddb.node.member.MemberContext;
 import io.shareddb.node.member.Peers;
 import io.shareddb.node.member.RetiredLog;
 import io.shareddb.node.proxy.ProxySettings;
@@ -424,7 +425,7 @@ public final class NodeRuntime implements AutoCloseable {
             Optional<EngineProcess> engine = isWitness()
                     ? Optional.empty()
                     : Optional.of(engineFactory.create(membership, local, trust.peerKeys(), member::setWaitReason));
-            ClusterMember joined = new ClusterMember(
+            MemberContext context = new MemberContext(
                     config,
                     membership,
                     self,
@@ -437,8 +438,8 @@ public final class NodeRuntime implements AutoCloseable {
                     engine,
                     proxy.endpoint(),
                     management.monitor().idleDetector(),
-                    failure::complete,
-                    memberResources);
+                    failure::complete);
+            ClusterMember joined = new ClusterMember(context, memberResources);
             member.set(joined);
             memberResources.releaseOwnership();
 
