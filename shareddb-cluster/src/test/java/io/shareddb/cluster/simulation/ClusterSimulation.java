@@ -51,8 +51,9 @@ final class ClusterSimulation {
     private final int writeIntervalMillis;
     private final int faultIntervalMillis;
     private final boolean changesMembership;
+    private final boolean recordsVoters;
     private boolean recoveryPhase;
-    private int pendingHangs;
+    private int pendingFaults;
     private int lastNodeNumber;
     private int writes;
     private int faults;
@@ -92,7 +93,18 @@ final class ClusterSimulation {
                 this::nodeAt,
                 event -> trace.accept(String.format(Locale.ROOT, "%10.4f %s", time.nanos() / 1e9, event)),
                 config);
-        founders.forEach(member -> nodes.add(new ModelNode(environment, member, true)));
+        this.recordsVoters = random.nextInt(3) == 0;
+        founders.forEach(member -> newNode(member, true));
+        if (random.nextInt(3) == 0) {
+            nodes.get(random.nextInt(size)).conditions().leaderPriority = 1;
+        }
+    }
+
+    private ModelNode newNode(Member member, boolean founder) {
+        ModelNode node = new ModelNode(environment, member, founder);
+        node.conditions().recordsVoters = recordsVoters;
+        nodes.add(node);
+        return node;
     }
 
     /** Returns a member whose id contains {@code number} and whose ports are derived from {@code addressSlot}. */
@@ -202,6 +214,10 @@ final class ClusterSimulation {
             hang(node);
             return;
         }
+        if (random.nextInt(12) == 0) {
+            spoilDisk(node);
+            return;
+        }
         switch (random.nextInt(changesMembership ? 20 : 16)) {
             case 0, 1 -> {
                 node.killOperator();
@@ -242,10 +258,29 @@ final class ClusterSimulation {
         }
     }
 
+    /** Lets the node's disk report for a while that it is full or has failed. Its writes still succeed. */
+    private void spoilDisk(ModelNode node) {
+        NodeConditions conditions = node.conditions();
+        if (random.nextBoolean()) {
+            trace(node.id() + ": the disk is full");
+            conditions.diskFull = true;
+        } else {
+            trace(node.id() + ": the disk's probe fails");
+            conditions.diskFailure = Optional.of("Input/output error");
+        }
+        Duration duration = Duration.ofMillis(random.nextInt(8_000));
+        pendingFaults++;
+        time.after(duration.plus(SETTLING_TIME).toNanos(), () -> pendingFaults--);
+        time.after(duration.toNanos(), () -> {
+            conditions.diskFull = false;
+            conditions.diskFailure = Optional.empty();
+        });
+    }
+
     private void hang(ModelNode node) {
         Duration duration = Duration.ofMillis(random.nextInt(15_000));
-        pendingHangs++;
-        time.after(duration.plus(SETTLING_TIME).toNanos(), () -> pendingHangs--);
+        pendingFaults++;
+        time.after(duration.plus(SETTLING_TIME).toNanos(), () -> pendingFaults--);
         switch (random.nextInt(6)) {
             case 0, 1 -> node.hangLog(duration);
             case 2 -> nodes.forEach(each -> each.hangLog(duration));
@@ -364,8 +399,7 @@ final class ClusterSimulation {
 
     private void add(Member member) {
         trace(member.id() + " joins at " + member.clusterAddress());
-        ModelNode node = new ModelNode(environment, member, false);
-        nodes.add(node);
+        ModelNode node = newNode(member, false);
         injectPowerLossOnWrites(node);
         node.start();
     }
@@ -465,11 +499,19 @@ final class ClusterSimulation {
             startIfDown(node);
         }
         // A node serves until it has noticed a hang, which may outlast the other faults.
-        return pendingHangs == 0
+        return pendingFaults == 0
                 && nodes.stream()
                         .allMatch(node -> isGone(node)
                                 || (node.isServing() && node.engine().isResponsive()))
-                && leader().filter(ModelNode::isServing).isPresent();
+                && leader().filter(ModelNode::isServing).filter(this::isPreferred).isPresent();
+    }
+
+    /** Returns whether no other voter has a higher priority than {@code leader}. */
+    private boolean isPreferred(ModelNode leader) {
+        Members members = leader.log().orElseThrow().members();
+        return nodes.stream()
+                .filter(node -> !isGone(node) && members.isVoter(node.id()))
+                .allMatch(node -> node.conditions().leaderPriority <= leader.conditions().leaderPriority);
     }
 
     private boolean isWriteAcknowledged(int acknowledgedBefore) {
@@ -489,7 +531,8 @@ final class ClusterSimulation {
     }
 
     private boolean allEnginesCaughtUp() {
-        return members().stream().allMatch(node -> ledger.matches(node.engine().disk()));
+        return leader().isPresent() // A node that has just become a voter may be the preferred leader.
+                && members().stream().allMatch(node -> ledger.matches(node.engine().disk()));
     }
 
     private String describe() {

@@ -8,6 +8,7 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.membership.MembershipManager;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.PeerReport;
@@ -30,7 +31,6 @@ import io.shareddb.cluster.role.RoleStatus;
 import io.shareddb.cluster.role.StaleReadPolicy;
 import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.cluster.role.ToyFamily;
-import io.shareddb.cluster.storage.NodeDisk;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.cluster.watchdog.Watchdog;
@@ -77,6 +77,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelNode {
     private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration STORAGE_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration LEADER_RETURN_DELAY = Duration.ofSeconds(1);
     private static final Duration LEADER_WAIT = Duration.ofSeconds(3);
 
     /** The time after which a node with a hung log must serve nothing from its engine. */
@@ -108,6 +109,7 @@ final class ModelNode {
 
     private final Environment environment;
     private final MemoryStateStore store = new MemoryStateStore();
+    private final NodeConditions conditions = new NodeConditions();
     private final ModelEngine engine;
     private Member localMember; // Gets a new id when the node discards its log.
     private MemoryDisk disk;
@@ -153,6 +155,14 @@ final class ModelNode {
 
     ModelEngine engine() {
         return engine;
+    }
+
+    NodeConditions conditions() {
+        return conditions;
+    }
+
+    DonorPolicy donors() {
+        return running().donors;
     }
 
     /** Returns whether the operator process is running. */
@@ -232,7 +242,7 @@ final class ModelNode {
                 operator.hasJoined(),
                 null,
                 null,
-                operator.status.status(),
+                operator.rankedStatus().withDisk(operator.storage.status()),
                 operator.membership.members().orElse(null),
                 operator.directory.members(),
                 null,
@@ -240,11 +250,11 @@ final class ModelNode {
                 null);
     }
 
-    /** Handles a join request. If another node leads, the request is forwarded to it, at most once. */
     CompletionStage<Boolean> confirmApplied(String position) {
         return running().role.confirmApplied(position);
     }
 
+    /** Handles a join request. If another node leads, the request is forwarded to it, at most once. */
     CompletionStage<JoinResult> join(JoinRequest request) {
         OperatorInstance operator = running();
         Optional<Member> leader = operator.role
@@ -468,7 +478,7 @@ final class ModelNode {
                     Optional::empty,
                     reason -> onFatal(new RemovedException(localMember.id(), reason)));
             replacement = new LogReplacement(
-                    local, poller::statuses, peers::remove, this::stepDown, replaced -> restartWithNewId());
+                    local, poller::statuses, peers::remove, this::forceSwitchover, replaced -> restartWithNewId());
             logEvents = new LogEventRouter(local, replacement, this::currentRole, this::onLogFailure);
             donors = new DonorPolicy(poller::statuses, Optional::empty);
             proxy = new ModelProxy(
@@ -506,7 +516,7 @@ final class ModelNode {
                             poller::statuses));
             storage = new StorageManager(
                     localMember.name(),
-                    () -> new NodeDisk.State(1L << 40, 1L << 40),
+                    conditions,
                     new StorageLimits(config.logBytes(), Duration.ofDays(10_000), 1, 1),
                     new RetainedHistory(log, history),
                     status::status,
@@ -526,10 +536,10 @@ final class ModelNode {
             MemberPolicies.guardChanges(membership, role);
             policies = new MemberPolicies(
                     membership,
-                    new VoterRecorder(context, directory, Optional.empty()),
+                    new VoterRecorder(context, directory, conditions.voterRecord()),
                     replacement,
                     badDisk,
-                    new LeaderReturn(context, directory, status::status, log::followersInSync, Duration.ofSeconds(5)));
+                    new LeaderReturn(context, directory, this::rankedStatus, log::followersInSync, LEADER_RETURN_DELAY));
             watchdog = new Watchdog(
                     context,
                     () -> history.committed().seq(),
@@ -537,6 +547,10 @@ final class ModelNode {
                     badDisk,
                     settings.leaderTimeout(),
                     LEADER_WAIT);
+        }
+
+        private NodeStatus rankedStatus() {
+            return status.status().withLeaderPriority(conditions.leaderPriority);
         }
 
         private NodeRole currentRole() {
@@ -567,7 +581,7 @@ final class ModelNode {
             return local.formedCluster().isPresent();
         }
 
-        private void stepDown() {
+        private void forceSwitchover() {
             forcedSwitchover.attempt();
         }
 
@@ -624,6 +638,7 @@ final class ModelNode {
             process.scheduleRepeatedly(HISTORY_POLL_INTERVAL, this::pollHistory);
             process.scheduleRepeatedly(STORAGE_POLL_INTERVAL, () -> {
                 engine.tick();
+                diskProbe.failure = conditions.diskFailure;
                 if (logStarted) {
                     storage.poll();
                 }
