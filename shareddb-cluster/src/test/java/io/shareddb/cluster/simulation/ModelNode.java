@@ -8,11 +8,20 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.membership.MembershipManager;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
+import io.shareddb.cluster.policy.BadDiskPolicy;
+import io.shareddb.cluster.policy.DonorPolicy;
+import io.shareddb.cluster.policy.ForcedSwitchover;
+import io.shareddb.cluster.policy.LeaderReturn;
+import io.shareddb.cluster.policy.LogEventRouter;
+import io.shareddb.cluster.policy.MemberPolicies;
+import io.shareddb.cluster.policy.PolicyContext;
+import io.shareddb.cluster.policy.VoterRecorder;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.NodeRole;
@@ -22,7 +31,6 @@ import io.shareddb.cluster.role.RoleStatus;
 import io.shareddb.cluster.role.StaleReadPolicy;
 import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.cluster.role.ToyFamily;
-import io.shareddb.cluster.storage.NodeDisk;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.cluster.watchdog.Watchdog;
@@ -69,6 +77,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelNode {
     private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration STORAGE_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration LEADER_RETURN_DELAY = Duration.ofSeconds(1);
     private static final Duration LEADER_WAIT = Duration.ofSeconds(3);
 
     /** The time after which a node with a hung log must serve nothing from its engine. */
@@ -100,6 +109,7 @@ final class ModelNode {
 
     private final Environment environment;
     private final MemoryStateStore store = new MemoryStateStore();
+    private final NodeConditions conditions = new NodeConditions();
     private final ModelEngine engine;
     private Member localMember; // Gets a new id when the node discards its log.
     private MemoryDisk disk;
@@ -145,6 +155,14 @@ final class ModelNode {
 
     ModelEngine engine() {
         return engine;
+    }
+
+    NodeConditions conditions() {
+        return conditions;
+    }
+
+    DonorPolicy donors() {
+        return running().donors;
     }
 
     /** Returns whether the operator process is running. */
@@ -224,7 +242,7 @@ final class ModelNode {
                 operator.hasJoined(),
                 null,
                 null,
-                operator.status.status(),
+                operator.rankedStatus().withDisk(operator.storage.status()),
                 operator.membership.members().orElse(null),
                 operator.directory.members(),
                 null,
@@ -232,11 +250,11 @@ final class ModelNode {
                 null);
     }
 
-    /** Handles a join request. If another node leads, the request is forwarded to it, at most once. */
     CompletionStage<Boolean> confirmApplied(String position) {
         return running().role.confirmApplied(position);
     }
 
+    /** Handles a join request. If another node leads, the request is forwarded to it, at most once. */
     CompletionStage<JoinResult> join(JoinRequest request) {
         OperatorInstance operator = running();
         Optional<Member> leader = operator.role
@@ -416,6 +434,10 @@ final class ModelNode {
         private final RoleStatus status;
         private final StorageManager storage;
         private final FakeDiskProbe diskProbe = new FakeDiskProbe();
+        private final LogEventRouter logEvents;
+        private final DonorPolicy donors;
+        private final ForcedSwitchover forcedSwitchover;
+        private final MemberPolicies policies;
         private final Watchdog watchdog;
         private boolean logStarted;
         private boolean failed;
@@ -456,7 +478,9 @@ final class ModelNode {
                     Optional::empty,
                     reason -> onFatal(new RemovedException(localMember.id(), reason)));
             replacement = new LogReplacement(
-                    local, poller::statuses, peers::remove, this::stepDown, replaced -> restartWithNewId());
+                    local, poller::statuses, peers::remove, this::forceSwitchover, replaced -> restartWithNewId());
+            logEvents = new LogEventRouter(local, replacement, this::currentRole, this::onLogFailure);
+            donors = new DonorPolicy(poller::statuses, Optional::empty);
             proxy = new ModelProxy(
                     localMember.id(), engine, history, environment.ledger(), process, environment.random());
             RoleDependencies dependencies = new RoleDependencies(
@@ -467,7 +491,7 @@ final class ModelNode {
                     history,
                     this::connectCapture,
                     () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
-                    new SnapshotInstaller(poller::statuses, () -> history.firstSeq() - 1, this::openSnapshot),
+                    new SnapshotInstaller(donors::donors, () -> history.firstSeq() - 1, this::openSnapshot),
                     store,
                     poller::statuses,
                     peers::confirmApplied,
@@ -492,26 +516,45 @@ final class ModelNode {
                             poller::statuses));
             storage = new StorageManager(
                     localMember.name(),
-                    () -> new NodeDisk.State(1L << 40, 1L << 40),
+                    conditions,
                     new StorageLimits(config.logBytes(), Duration.ofDays(10_000), 1, 1),
                     new RetainedHistory(log, history),
                     status::status,
                     poller::statuses,
                     environment.directory().resolve(localMember.id().value() + ".ages"),
                     environment.time()::nanos);
+            PolicyContext context = new PolicyContext(
+                    localMember.id(),
+                    role,
+                    log,
+                    () -> logStarted,
+                    poller::statuses,
+                    idleDetector,
+                    environment.time()::nanos);
+            forcedSwitchover = new ForcedSwitchover(context);
+            BadDiskPolicy badDisk = new BadDiskPolicy(context, diskProbe, storage::shouldSwitchOver, forcedSwitchover);
+            MemberPolicies.guardChanges(membership, role);
+            policies = new MemberPolicies(
+                    membership,
+                    new VoterRecorder(context, directory, conditions.voterRecord()),
+                    replacement,
+                    badDisk,
+                    new LeaderReturn(context, directory, this::rankedStatus, log::followersInSync, LEADER_RETURN_DELAY));
             watchdog = new Watchdog(
-                    new Watchdog.Dependencies(
-                            localMember.id(),
-                            role,
-                            log,
-                            () -> logStarted,
-                            () -> history.committed().seq(),
-                            diskProbe,
-                            poller::statuses,
-                            idleDetector,
-                            environment.time()::nanos),
+                    context,
+                    () -> history.committed().seq(),
+                    diskProbe,
+                    badDisk,
                     settings.leaderTimeout(),
                     LEADER_WAIT);
+        }
+
+        private NodeStatus rankedStatus() {
+            return status.status().withLeaderPriority(conditions.leaderPriority);
+        }
+
+        private NodeRole currentRole() {
+            return role;
         }
 
         private RoleSettings settings(long replayLimit) {
@@ -538,10 +581,8 @@ final class ModelNode {
             return local.formedCluster().isPresent();
         }
 
-        private void stepDown() {
-            if (role.view().writable()) {
-                var _ = role.transferLeadership(Optional.empty(), false);
-            }
+        private void forceSwitchover() {
+            forcedSwitchover.attempt();
         }
 
         /** Restarts the operator process under a new node id. */
@@ -592,12 +633,12 @@ final class ModelNode {
             process.scheduleRepeatedly(Watchdog.INTERVAL, watchdog::check);
             process.scheduleRepeatedly(PEER_POLL_INTERVAL, () -> {
                 poller.poll();
-                membership.tick(learner -> true);
-                replacement.tick();
+                policies.poll();
             });
             process.scheduleRepeatedly(HISTORY_POLL_INTERVAL, this::pollHistory);
             process.scheduleRepeatedly(STORAGE_POLL_INTERVAL, () -> {
                 engine.tick();
+                diskProbe.failure = conditions.diskFailure;
                 if (logStarted) {
                     storage.poll();
                 }
@@ -735,37 +776,30 @@ final class ModelNode {
         @Override
         public void onLeader(long term) {
             environment.ledger().recordLeader(term, localMember.id());
-            role.leadershipListener().onLeader(term);
+            logEvents.onLeader(term);
         }
 
         @Override
         public void onNotLeader(long term) {
-            role.leadershipListener().onNotLeader(term);
+            logEvents.onNotLeader(term);
         }
 
         @Override
         public void onLeaderChanged(Optional<NodeId> leader, long term) {
             leader.ifPresent(node -> environment.ledger().recordLeader(term, node));
-            role.leadershipListener().onLeaderChanged(leader, term);
+            logEvents.onLeaderChanged(leader, term);
         }
 
         @Override
         public void onReseedRequired(long firstAvailable) {
-            role.leadershipListener().onReseedRequired(firstAvailable);
-            replacement.request("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
+            logEvents.onReseedRequired(firstAvailable);
         }
 
         @Override
         public void onFatal(Throwable cause) {
             environment.trace().accept(localMember.id() + ": " + cause);
-            if (cause instanceof RemovedException && replacement.isRequested()) {
-                replacement.onRemoved();
-            } else if (cause instanceof RemovedException) {
-                removed = true;
-            } else {
-                onLogFailure(cause);
-            }
-            role.leadershipListener().onFatal(cause);
+            removed |= cause instanceof RemovedException && !replacement.isRequested();
+            logEvents.onFatal(cause);
         }
     }
 
