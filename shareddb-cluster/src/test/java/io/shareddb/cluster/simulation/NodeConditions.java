@@ -1,7 +1,6 @@
 package io.shareddb.cluster.simulation;
 
 import io.shareddb.cluster.storage.NodeDisk;
-import io.shareddb.node.tls.LoadedCertificate.State;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
