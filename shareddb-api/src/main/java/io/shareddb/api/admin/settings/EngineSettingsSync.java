@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.settings;
 
+import java.util.concurrent.TimeUnit;
 import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
@@ -44,6 +45,8 @@ public final class EngineSettingsSync implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final int MAX_RETRIES = 50;
     private static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "", null);
 
     /** The report of the node that starts an exchange. */
@@ -53,7 +56,8 @@ public final class EngineSettingsSync implements AutoCloseable {
     private final NodeRequests nodes;
     private final ScheduledExecutorService executor;
     private final AtomicBoolean woken = new AtomicBoolean();
-    private String lastFailure = ""; // Confined to the executor.
+    private String lastFailure = ""; // This field and the next are confined to the executor.
+    private int retries;
 
     public EngineSettingsSync(LocalEngineSettings local, NodeRequests nodes, String nodeName) {
         this.local = local;
@@ -98,7 +102,10 @@ public final class EngineSettingsSync implements AutoCloseable {
             return;
         }
         try {
-            local.leaderToAsk().ifPresent(leader -> exchange(List.of(leader)));
+            if (askLeader()) {
+                var _ = executor.schedule(this::wake, RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+                return;
+            }
             local.examine();
             lastFailure = "";
         } catch (RuntimeException e) {
@@ -106,9 +113,17 @@ public final class EngineSettingsSync implements AutoCloseable {
                 log.info("cannot check the engine settings, will retry: {}", FailureText.of(e));
             }
             lastFailure = e.toString();
-        } finally {
-            local.markCompared(outages); // After a failure, the last verdict stands until the next poll.
         }
+        local.markCompared(outages); // After a failure, the last verdict stands until the next poll.
+    }
+
+    /** Gets the leader's report if necessary, and returns whether to wait for the leader's engine to enter service. */
+    private boolean askLeader() {
+        boolean leaderStarts = exchange(local.leaderToAsk().stream().toList()).values().stream()
+                .flatMap(Optional::stream)
+                .anyMatch(report -> report.engine() == null);
+        retries = leaderStarts && retries < MAX_RETRIES ? retries + 1 : 0;
+        return retries > 0;
     }
 
     /** Answers the exchange that another node has started, after the engine has received that node's values. */

@@ -44,6 +44,7 @@ public final class LocalEngineSettings {
     private volatile Optional<Target> target = Optional.empty();
     private volatile @Nullable RoleView role;
     private volatile Optional<NodeId> lastLeader = Optional.empty(); // A difference outlasts the leader's absence.
+    private volatile boolean hasSeenLeader;
     private volatile @Nullable EngineValues values;
     private volatile Map<String, String> replicated = Map.of();
     private volatile SettingsVerdict verdict = SettingsVerdict.NONE; // Written under this object's lock.
@@ -97,12 +98,14 @@ public final class LocalEngineSettings {
     /** Records the node's role, and returns whether the engine must be examined or compared again. */
     boolean setRole(RoleView next) {
         RoleView last = role;
-        if (!next.readable()) {
+        boolean findsFirstLeader = next.leader().isPresent() && !hasSeenLeader;
+        if (!next.readable() || findsFirstLeader) {
             outages.incrementAndGet();
         }
         role = next;
         if (next.leader().isPresent()) {
             lastLeader = otherLeader(next);
+            hasSeenLeader = true;
         }
         return next.readable() && (last == null || !last.readable() || !last.leader().equals(next.leader()));
     }
@@ -112,7 +115,7 @@ public final class LocalEngineSettings {
         return isCompared() ? Optional.empty() : role().flatMap(this::otherLeader);
     }
 
-    private boolean isCompared() {
+    boolean isCompared() {
         return comparedAfterOutage == outages.get();
     }
 

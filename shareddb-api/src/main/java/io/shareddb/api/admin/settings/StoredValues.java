@@ -23,12 +23,12 @@ public record StoredValues(List<Entry> entries) {
     /** The node of an entry that applies to all nodes. */
     public static final String ALL_NODES = "";
 
-    public static final StoredValues NONE = new StoredValues(List.of());
-
     /** The value only decides between entries that two nodes have restored independently. */
     private static final Comparator<Entry> AGE = Comparator.comparingLong(Entry::epoch)
             .thenComparingLong(Entry::number)
             .thenComparing(Entry::value, Comparator.nullsFirst(Comparator.naturalOrder()));
+
+    public static final StoredValues NONE = new StoredValues(List.of());
 
     /**
      * One value.

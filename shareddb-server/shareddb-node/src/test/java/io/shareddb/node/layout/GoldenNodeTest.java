@@ -1,5 +1,6 @@
 package io.shareddb.node.layout;
 
+import io.shareddb.api.admin.settings.EngineSettingsSync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -64,6 +65,7 @@ class GoldenNodeTest {
             Map.entry("check", CheckReport.class),
             Map.entry("cluster", type("cluster.member.LocalNode$ClusterDocument")),
             Map.entry("differing", UnconfirmedTables.Differing.class),
+            Map.entry("engine-settings", type("api.admin.settings.EngineSettingsStore$Document")),
             Map.entry("members", type("cluster.member.MemberDirectory$Document")),
             Map.entry("node", type("cluster.member.LocalNode$NodeDocument")),
             Map.entry("promoted", type("cluster.recovery.ReplicaPromotion$Document")),
@@ -97,6 +99,7 @@ class GoldenNodeTest {
             Problem.class,
             NodeReport.class,
             NodeDetails.class,
+            EngineSettingsSync.Offer.class,
             CheckParticipant.Call[].class,
             AuditEntry.class,
             BrowserSessions.BrowserSession.class,

@@ -117,7 +117,7 @@ function SettingsTable({ listing: { items, missing }, nodes, reload }) {
     </td>
   </tr>`;
   return html`<div class="engine-settings">
-    <${Missing} what="settings" nodes=${missing} />
+    <${Missing} what="The settings" nodes=${missing} />
     <${PagedTable} label="Engine settings" searchLabel="Find a setting" columns=${COLUMNS}
         items=${[...items.filter(isNotable), ...items.filter((setting) => !isNotable(setting))]}
         textOf=${(/** @type {Setting} */ setting) => `${setting.name} ${setting.description}`}>${row}</${PagedTable}>
