@@ -24,7 +24,7 @@ class ApiReferenceTest {
             new Section("Cluster and nodes", List.of("cluster", "check", "diagnostics")),
             new Section("Operations", List.of("operation")),
             new Section("Events and metrics history", List.of("monitoring")),
-            new Section("Settings", List.of("settings")),
+            new Section("Settings", List.of("settings", "engine-settings")),
             new Section("Data and queries", List.of("data", "query")),
             new Section("Sessions and statements", List.of("session", "statement")),
             new Section("Transactions and change stream", List.of("history", "origin", "change")),

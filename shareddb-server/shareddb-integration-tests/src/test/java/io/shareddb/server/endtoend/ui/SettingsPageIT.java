@@ -271,4 +271,31 @@ class SettingsPageIT {
         assertThat(csv.suggestedFilename()).isEqualTo("audit.csv");
         assertThat(Files.readAllLines(csv.path())).hasSize(62);
     }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void engineSettingIsValidatedChangedAndReset(TestCluster cluster, Browser browser) throws Exception {
+        String variable = "lock_wait_timeout";
+        String query = "SELECT @@GLOBAL." + variable;
+        String before = queryValue(cluster, query);
+        open(browser, cluster.follower(), "settings?view=engine");
+        browser.field("Find a setting").fill(variable);
+        browser.expectStatus(400);
+
+        browser.button("Change " + variable).click();
+        browser.field("Value").fill("soon");
+        browser.confirm("Save");
+        assertThat(browser.page().locator(".field.refused").innerText()).contains("Expected");
+        browser.field("Value").fill("1234");
+        browser.confirm("Save");
+        browser.awaitText("Set for all nodes");
+        browser.checkAppearance("settings-engine");
+        assertThat(queryValue(cluster, query)).isEqualTo("1234");
+        awaitAuditEntries(cluster, 1, "Change engine settings " + variable + "=1234");
+
+        browser.button("Reset " + variable).click();
+        browser.confirm("Reset");
+        browser.awaitText(variable + " was reset");
+        assertThat(queryValue(cluster, query)).isEqualTo(before);
+    }
 }
