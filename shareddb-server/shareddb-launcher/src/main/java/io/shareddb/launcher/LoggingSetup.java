@@ -14,6 +14,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
+import io.shareddb.node.layout.NodeLayout;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ final class LoggingSetup {
     private static final String PATTERN = "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg%n";
     private static final String MAX_FILE_SIZE = "10MB";
     private static final int MAX_ROTATED_FILES = 3;
+    private static final String MAX_RECENT_FILE_SIZE = "1MB";
 
     private LoggingSetup() {}
 
@@ -48,20 +50,46 @@ final class LoggingSetup {
     private static void apply(LoggingConfig config, UnaryOperator<Appender<ILoggingEvent>> wrapper) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
-        Encoder<ILoggingEvent> encoder = config.json() ? jsonEncoder() : textEncoder();
-        encoder.setContext(context);
-        encoder.start();
-        OutputStreamAppender<ILoggingEvent> appender =
-                config.file().map(file -> rollingAppender(context, file)).orElseGet(ConsoleAppender::new);
-        appender.setContext(context);
-        appender.setEncoder(encoder);
-        appender.start();
+        OutputStreamAppender<ILoggingEvent> appender = config.file()
+                .map(file -> rollingAppender(context, file, MAX_FILE_SIZE, MAX_ROTATED_FILES))
+                .orElseGet(ConsoleAppender::new);
+        start(appender, config.json() ? jsonEncoder() : textEncoder(), context);
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(wrapper.apply(appender));
         // Callers already report broken engine connections. The pool would log each one again, with a stack trace.
         context.getLogger("com.zaxxer.hikari.pool.ProxyConnection").setLevel(Level.ERROR);
         setLevel(config);
+    }
+
+    private static void start(
+            OutputStreamAppender<ILoggingEvent> appender, Encoder<ILoggingEvent> encoder, LoggerContext context) {
+        encoder.setContext(context);
+        encoder.start();
+        appender.setContext(context);
+        appender.setEncoder(encoder);
+        appender.start();
+    }
+
+    /**
+     * Adds a copy of the messages for support bundles. The result stays inactive if the node logs to the file that a
+     * bundle reads anyway.
+     */
+    static RecentLog keepRecentMessages(LoggingConfig config, NodeLayout layout) {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        RecentLog recent = new RecentLog(() -> {
+            OutputStreamAppender<ILoggingEvent> file =
+                    rollingAppender(context, layout.recentLog(), MAX_RECENT_FILE_SIZE, 1);
+            start(file, textEncoder(), context);
+            return BackgroundAppender.around(file);
+        });
+        Path operatorLog = layout.operatorLog().toAbsolutePath().normalize();
+        if (config.file().filter(file -> file.toAbsolutePath().normalize().equals(operatorLog)).isEmpty()) {
+            recent.setContext(context);
+            recent.start();
+            context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(recent);
+        }
+        return recent;
     }
 
     /** Changes the minimum log level. */
@@ -96,7 +124,8 @@ final class LoggingSetup {
         return encoder;
     }
 
-    private static OutputStreamAppender<ILoggingEvent> rollingAppender(LoggerContext context, Path file) {
+    private static OutputStreamAppender<ILoggingEvent> rollingAppender(
+            LoggerContext context, Path file, String maxSize, int rotatedFiles) {
         RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
         appender.setContext(context);
         appender.setFile(file.toString());
@@ -105,11 +134,11 @@ final class LoggingSetup {
         rollingPolicy.setParent(appender);
         rollingPolicy.setFileNamePattern(file + ".%i");
         rollingPolicy.setMinIndex(1);
-        rollingPolicy.setMaxIndex(MAX_ROTATED_FILES);
+        rollingPolicy.setMaxIndex(rotatedFiles);
         rollingPolicy.start();
         SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();
         trigger.setContext(context);
-        trigger.setMaxFileSize(FileSize.valueOf(MAX_FILE_SIZE));
+        trigger.setMaxFileSize(FileSize.valueOf(maxSize));
         trigger.start();
         appender.setRollingPolicy(rollingPolicy);
         appender.setTriggeringPolicy(trigger);

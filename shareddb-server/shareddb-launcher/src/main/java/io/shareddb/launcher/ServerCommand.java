@@ -15,6 +15,7 @@ import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.FluxHost;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.Ports;
+import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
 import io.shareddb.node.runtime.InitialDataException;
 import io.shareddb.node.runtime.NodeRuntime;
@@ -88,6 +89,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private int serve(NodeConfig given, Map<Setting, String> options, boolean stopWithInput) {
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
+        RecentLog recentLog = LoggingSetup.keepRecentMessages(given.logging(), new NodeLayout(given.dataDirectory()));
         NodeConfig config = withDetectedSettings(given, options, log);
         CompletableFuture<Void> stopRequested = new CompletableFuture<>();
         CompletableFuture<Integer> exitCode = new CompletableFuture<>();
@@ -109,7 +111,7 @@ final class ServerCommand implements Callable<Integer> {
         }
         try {
             while (true) {
-                Throwable failure = run(config, stopRequested).orElse(null);
+                Throwable failure = run(config, recentLog, stopRequested).orElse(null);
                 if (failure == null) {
                     exitCode.complete(ExitCodes.OK);
                     return ExitCodes.OK;
@@ -143,9 +145,10 @@ final class ServerCommand implements Callable<Integer> {
      *
      * @return the cause of the failure, or empty if a stop was requested
      */
-    private static Optional<Throwable> run(NodeConfig config, CompletableFuture<Void> stopRequested)
-            throws IOException {
+    private static Optional<Throwable> run(
+            NodeConfig config, RecentLog recentLog, CompletableFuture<Void> stopRequested) throws IOException {
         try (NodeRuntime node = NodeRuntime.start(config, role -> {})) {
+            recentLog.open();
             node.onChange(newConfig -> LoggingSetup.setLevel(newConfig.logging()));
             CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
             var unusedStopCallback = stopRequested.thenAccept(stop -> outcome.complete(Optional.empty()));

@@ -2,6 +2,7 @@ package io.shareddb.node.admin;
 
 import io.shareddb.api.v1.cluster.DiagnosticsEndpoints;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.Secret;
 import io.shareddb.node.layout.NodeLayout;
@@ -13,10 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,20 +40,23 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
             "(?md)^(\\{\"t\":[^}]*},\"s\":\"\\w+\", *\"c\":\"(?!CONTROL|ELECTION|REPL_HB|WT).*?\"attr\":).*$");
 
     public Diagnostics {
-        secrets = secrets.stream().filter(secret -> !secret.isEmpty()).toList();
+        secrets = secrets.stream()
+                .filter(secret -> !secret.isEmpty())
+                .sorted(Comparator.comparingInt(String::length).reversed()) // One secret may contain another.
+                .toList();
     }
 
-    /** Returns the diagnostics of a node, which redact the password and the cluster secrets in {@code config}. */
+    /** Returns the diagnostics of a node, which redact all secrets in {@code config}. */
     public static Diagnostics of(NodeLayout layout, NodeConfig config) {
+        Stream<String> settings =
+                Stream.of(Setting.values()).filter(Setting::isSecret).map(config.settings()::text);
+        // No setting contains a cluster secret that the node has read from a file.
+        Stream<String> trust = Stream.of(config.trust().secret(), config.trust().previous())
+                .flatMap(Optional::stream)
+                .map(Secret::value);
+        Stream<String> password = Stream.of(config.access().password().value());
         return new Diagnostics(
-                layout,
-                Stream.of(
-                                Optional.of(config.access().password()),
-                                config.trust().secret(),
-                                config.trust().previous())
-                        .flatMap(Optional::stream)
-                        .map(Secret::value)
-                        .toList());
+                layout, Stream.of(settings, trust, password).flatMap(Function.identity()).toList());
     }
 
     @Override
@@ -69,12 +75,19 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
     /** Returns the redacted tail of each log file, by file name. This also works while the node is not running. */
     public Map<String, String> logs() {
         Map<String, String> files = new LinkedHashMap<>();
-        for (Path file : List.of(layout.operatorLog(), layout.engineLog())) {
+        for (Path file : logFiles()) {
             if (Files.isReadable(file)) {
                 files.put(file.getFileName().toString(), redact(readTail(file)));
             }
         }
         return files;
+    }
+
+    private List<Path> logFiles() {
+        Path recent = layout.recentLog();
+        // The current file is nearly empty after a rotation.
+        Path rotated = recent.resolveSibling(recent.getFileName() + ".1");
+        return List.of(layout.operatorLog(), rotated, recent, layout.engineLog());
     }
 
     private static String readTail(Path file) {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * operator.pid   the operator's process ID, locked while it runs
  * engine.pid     the engine's process ID
  * operator.log   the operator's messages
+ * operator.recent.log  a copy of the latest ones, if they go elsewhere
  * engine.log     the engine's messages
  * engine.port    the engine's port, if none is configured
  * engine.family  the product of an external engine
@@ -123,6 +124,10 @@ public record NodeLayout(Path directory) {
 
     public Path operatorLog() {
         return directory.resolve("operator.log");
+    }
+
+    public Path recentLog() {
+        return directory.resolve("operator.recent.log");
     }
 
     public Path engineLog() {
