@@ -25,7 +25,9 @@ class ManagementCommandsTest {
              "health": {"level": "warn", "sentence": "1 of 2 nodes healthy", "advice": "Look."},
              "nodes": [
               {"id": "node1", "role": "leader", "state": "LEADING", "votes": true, "clientAddress": "127.0.0.1:3307", \
-            "lagSeconds": 0, "reason": ""},
+            "lagSeconds": 0, "reason": "",
+               "disk": {"dataBytes": 50, "logBytes": 40, "historyBytes": 3, "backupBytes": 20, "otherBytes": 1, \
+            "usedBytes": 114, "freeBytes": 500, "totalBytes": 900}},
               {"id": "node2", "role": "none", "state": "STARTING", "votes": null, "reason": "waits for its engine"}]}
             """;
 
@@ -79,6 +81,12 @@ class ManagementCommandsTest {
 
         assertThat(outcome.exitCode()).isEqualTo(exitCode);
         assertThat(outcome.err()).contains("No: because");
+    }
+
+    @Test
+    void nodeDiskShowsEachPartAndLeavesUnknownSizesEmpty() {
+        assertThat(run("node", "disk", "-o", "csv").out())
+                .contains("node1,50,40,3,20,1,114,500,900,\n", "node2,,,,,,,,,\n");
     }
 
     @Test

@@ -280,6 +280,7 @@ public final class ClusterMonitor implements AutoCloseable {
         long reads = counters.reads();
         Histogram commits = counters.commitLatencies();
         Histogram latest = histogramDelta(previousCommits, commits);
+        Optional<DiskUsage> diskUsage = counters.diskUsage();
         NodeStatistics stats = new NodeStatistics(
                 startedAt,
                 version,
@@ -288,8 +289,9 @@ public final class ClusterMonitor implements AutoCloseable {
                 Math.round(Math.max(0, reads - previousReads) / pollIntervalSeconds * 10) / 10.0,
                 latest.getTotalCount() == 0 ? null : Double.valueOf(latest.getValueAtPercentile(50) / 1000.0),
                 latest.getTotalCount() == 0 ? null : Double.valueOf(latest.getValueAtPercentile(99) / 1000.0),
-                counters.dataBytes(),
-                counters.oldestSeq());
+                diskUsage.map(DiskUsage::dataBytes).orElse(0L),
+                counters.oldestSeq(),
+                diskUsage.orElse(null));
         previousReads = reads;
         previousCommits = commits;
         return stats;

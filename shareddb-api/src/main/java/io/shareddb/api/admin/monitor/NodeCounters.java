@@ -17,8 +17,8 @@ public interface NodeCounters {
     /** Returns a copy of the histogram of the time that commits waited for a quorum, in microseconds. */
     Histogram commitLatencies();
 
-    /** Returns the size of the engine's files, or 0 if unknown. */
-    long dataBytes();
+    /** Returns the latest measurement of the node's files, or empty before the first one. */
+    Optional<DiskUsage> diskUsage();
 
     /** Returns the oldest transaction that can still be read from the log, or 0 if unknown. */
     long oldestSeq();

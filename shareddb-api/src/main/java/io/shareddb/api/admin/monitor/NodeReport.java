@@ -47,6 +47,7 @@ public record NodeReport(
      * @param commitP99Millis the 99th percentile of that time; null if there were no commits
      * @param dataBytes the size of the engine's files; 0 if unknown
      * @param oldestSeq the oldest transaction that can still be read from the node's log; 0 if unknown
+     * @param diskUsage the space that the node's files occupy; null if unknown
      */
     public record NodeStatistics(
             String startedAt,
@@ -57,7 +58,8 @@ public record NodeReport(
             @Nullable Double commitP50Millis,
             @Nullable Double commitP99Millis,
             long dataBytes,
-            long oldestSeq) {}
+            long oldestSeq,
+            @Nullable DiskUsage diskUsage) {}
 
     /**
      * One node's observations at a leader change.

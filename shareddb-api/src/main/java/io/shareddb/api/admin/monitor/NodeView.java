@@ -97,29 +97,41 @@ public record NodeView(
     private static final String OUT_OF_SYNC = "has not acknowledged the leader's recent requests, or is far behind";
 
     /**
-     * The disk of a node's data directory.
+     * The disk of a node, and the {@link DiskUsage} of its files. The sizes are null until they have been measured.
      *
      * @param level the name of a {@link io.shareddb.cluster.peer.NodeStatus.DiskLevel}
      * @param freeBytes the space available to the node
      * @param totalBytes the size of the disk
-     * @param logBytes the size of the Raft log
-     * @param dataBytes the size of the engine's files; null if unknown
+     * @param logBytes the files of the Raft log; until they have been measured, the size of its entries
+     * @param dataBytes also null without a managed engine
      */
     public record Disk(
             String level,
             long freeBytes,
             long totalBytes,
             long logBytes,
-            @Nullable Long dataBytes) {
-        private static @Nullable Disk of(@Nullable DiskStatus disk, @Nullable NodeStatistics stats) {
-            return disk == null
-                    ? null
-                    : new Disk(
-                            disk.level().name(),
-                            disk.freeBytes(),
-                            disk.totalBytes(),
-                            disk.logBytes(),
-                            stats == null || stats.dataBytes() == 0 ? null : Long.valueOf(stats.dataBytes()));
+            @Nullable Long dataBytes,
+            @Nullable Long historyBytes,
+            @Nullable Long backupBytes,
+            @Nullable Long otherBytes,
+            @Nullable Long usedBytes,
+            @Nullable String measuredAt) {
+        static @Nullable Disk of(@Nullable DiskStatus disk, @Nullable NodeStatistics stats) {
+            if (disk == null) {
+                return null;
+            }
+            Optional<DiskUsage> usage = Optional.ofNullable(stats).map(NodeStatistics::diskUsage);
+            return new Disk(
+                    disk.level().name(),
+                    disk.freeBytes(),
+                    disk.totalBytes(),
+                    usage.map(DiskUsage::logBytes).orElse(disk.logBytes()),
+                    stats == null || stats.dataBytes() == 0 ? null : Long.valueOf(stats.dataBytes()),
+                    usage.map(DiskUsage::historyBytes).orElse(null),
+                    usage.map(DiskUsage::backupBytes).orElse(null),
+                    usage.map(DiskUsage::otherBytes).orElse(null),
+                    usage.map(DiskUsage::usedBytes).orElse(null),
+                    usage.map(DiskUsage::measuredAt).orElse(null));
         }
     }
 
@@ -326,7 +338,8 @@ public record NodeView(
                                     null,
                                     null,
                                     lastStats.dataBytes(),
-                                    lastStats.oldestSeq()),
+                                    lastStats.oldestSeq(),
+                                    lastStats.diskUsage()),
                             null);
         }
     }

@@ -3,6 +3,7 @@ package io.shareddb.api.http.server;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.NodeDetails;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.DiskUsage;
 import io.shareddb.api.admin.monitor.NodeCounters;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.remote.NodeRequests;
@@ -126,8 +127,8 @@ final class ClusterEndpointsFixture implements AutoCloseable {
         }
 
         @Override
-        public long dataBytes() {
-            return 0;
+        public Optional<DiskUsage> diskUsage() {
+            return Optional.of(new DiskUsage(5, 4, 3, 2, 1, "2026-12-01T10:00:00Z"));
         }
 
         @Override

@@ -30,6 +30,18 @@ final class NodeCommands {
             Column.of("DATA", "/disk/dataBytes").formattedWith(ValueFormats::bytes),
             Column.of("RAFT LOG", "/disk/logBytes").formattedWith(ValueFormats::bytes),
             Column.of("DISK", "/disk/totalBytes").formattedWith(ValueFormats::bytes));
+    private static final List<Column> DISK_COLUMNS = List.of(
+            Column.of("NODE", "/id"),
+            Column.of("DATA", "/disk/dataBytes").formattedWith(ValueFormats::bytes),
+            Column.of("RAFT LOG", "/disk/logBytes").formattedWith(ValueFormats::bytes),
+            Column.of("HISTORY", "/disk/historyBytes").formattedWith(ValueFormats::bytes),
+            Column.of("BACKUPS", "/disk/backupBytes").formattedWith(ValueFormats::bytes),
+            Column.of("OTHER", "/disk/otherBytes").formattedWith(ValueFormats::bytes),
+            Column.of("TOTAL", "/disk/usedBytes").formattedWith(ValueFormats::bytes),
+            Column.of("FREE", "/disk/freeBytes").formattedWith(ValueFormats::bytes),
+            Column.of("DISK", "/disk/totalBytes").formattedWith(ValueFormats::bytes),
+            Column.of("MEASURED", "/disk/measuredAt").formattedWith(ValueFormats::time));
+
     private static final List<Column> STAGE_COLUMNS = List.of(
             Column.of("COMMIT STAGE", "/name"),
             Column.of("P50", "/p50").formattedWith(ValueFormats::millis),
@@ -45,6 +57,7 @@ final class NodeCommands {
                 "List, add, remove, drain and reseed nodes.",
                 new Listing(),
                 new Show(),
+                new Disk(),
                 new Add(),
                 new Remove(),
                 new Drain(),
@@ -77,6 +90,22 @@ final class NodeCommands {
             output.printFields(response);
             output.printSection(response.path("stages"), STAGE_COLUMNS);
             output.printSection(response.path("settings"), SETTING_COLUMNS);
+            return ExitCodes.OK;
+        }
+    }
+
+    @Command(
+            name = "disk",
+            description = {
+                "Show what uses the disk of each node.",
+                "Each node measures its files about once a minute, or less often if it has very many. The free"
+                        + " space is current."
+            })
+    static final class Disk extends ApiCommand {
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode nodes = cluster.call(ApiRequest.get("/v1/cluster")).path("nodes");
+            output.printList(nodes, nodes, DISK_COLUMNS);
             return ExitCodes.OK;
         }
     }

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -82,6 +83,13 @@ public final class NodeMetrics implements AutoCloseable {
             NodeStatus status, ClusterView cluster, Map<String, Long> pins, Map<EngineMetric, Double> engine) {
         List<NodeView> nodes() {
             return cluster.nodes();
+        }
+
+        Optional<NodeView.Disk> localDisk() {
+            return nodes().stream()
+                    .filter(node -> node.id().equals(cluster.answeredBy()))
+                    .findFirst()
+                    .map(NodeView::disk);
         }
     }
 
@@ -227,7 +235,16 @@ public final class NodeMetrics implements AutoCloseable {
     private void registerDiskMetrics() {
         diskGauge("disk.free", "Free space on the disk of the data directory", DiskStatus::freeBytes);
         diskGauge("disk.size", "Size of the data directory's disk", DiskStatus::totalBytes);
-        diskGauge("log.size", "Size of the Raft log files", DiskStatus::logBytes);
+        gauge(
+                "log.size",
+                "Size of the Raft log files",
+                "bytes",
+                sample -> sample.localDisk().map(NodeView.Disk::logBytes).orElse(0L));
+        diskUsageGauge("data", NodeView.Disk::dataBytes);
+        diskUsageGauge("log", NodeView.Disk::logBytes);
+        diskUsageGauge("history", NodeView.Disk::historyBytes);
+        diskUsageGauge("backups", NodeView.Disk::backupBytes);
+        diskUsageGauge("other", NodeView.Disk::otherBytes);
         for (DiskLevel level : DiskLevel.values()) {
             gauge(
                     "disk.level",
@@ -239,6 +256,15 @@ public final class NodeMetrics implements AutoCloseable {
                         return disk != null && disk.level() == level ? 1 : 0;
                     });
         }
+    }
+
+    private void diskUsageGauge(String part, Function<NodeView.Disk, @Nullable Long> bytes) {
+        gauge(
+                "disk.used",
+                "Space that the node's data, log, history, backups and other files occupy",
+                "bytes",
+                Tags.of("part", part),
+                sample -> sample.localDisk().map(bytes).orElse(0L));
     }
 
     private void diskGauge(String name, String help, ToLongFunction<DiskStatus> value) {

@@ -47,6 +47,7 @@ import io.shareddb.node.admin.RuntimeSettings;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.SettingSources;
+import io.shareddb.node.disk.DiskUsageMeter;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.member.ClusterMember;
@@ -275,10 +276,12 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
 
     private static ClusterFeatures clusterFeatures(
             Node node, NodeRequests nodes, TimingsSource timings, Closer closer) {
+        NodeConfig config = node.config();
+        DiskUsageMeter disk = DiskUsageMeter.start(
+                config.nodeName(), config.dataDirectory(), config.backups().directory());
         return ClusterFeatures.of(
                 node.service(),
-                new NodeUsage(
-                        node.proxy().endpoint(), node.member(), node.layout().data()),
+                new NodeUsage(node.proxy().endpoint(), node.member(), closer.register("disk usage", disk)),
                 nodes,
                 node.settings(),
                 () -> NodeDetails.of(

@@ -139,6 +139,13 @@ class NodeMetricsTest {
     }
 
     @Test
+    void diskUseHasASeriesForEachPartFromTheStart() {
+        assertThat(metrics.scrape().lines().filter(line -> line.startsWith("shareddb_disk_used_bytes{")))
+                .hasSize(5)
+                .allMatch(line -> line.endsWith(" 0.0"));
+    }
+
+    @Test
     void everyMetricHasHelpText() {
         String text = metrics.scrape();
         Set<String> namesWithHelp = text.lines()

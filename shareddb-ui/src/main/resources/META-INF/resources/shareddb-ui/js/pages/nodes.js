@@ -14,18 +14,54 @@ import { useMetrics } from './overview.js';
 
 const engineName = ({ engine }) => (engine ? `${engine.product} ${engine.version.split('-')[0]}` : 'No engine');
 
-function DiskUsage({ disk }) {
+/** The parts of a node's files: label, field of `disk`, and the class that colors it. */
+const DISK_PARTS = [
+  ['Data', 'dataBytes', 'data'],
+  ['Raft log', 'logBytes', 'log'],
+  ['History', 'historyBytes', 'history'],
+  ['Backups', 'backupBytes', 'backups'],
+  ['Other', 'otherBytes', 'other'],
+];
+
+const barWidth = (size, whole) => ({ width: `${((size ?? 0) / whole) * 100}%` });
+
+function FreeSpace({ disk }) {
   if (!disk) return '–';
-  const share = (size) => ({ width: `${((size ?? 0) / disk.totalBytes) * 100}%` });
-  return html`<span class="disk-usage"
-      title=${`Data ${bytes(disk.dataBytes)}, Raft log ${bytes(disk.logBytes)}, ${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)} free`}>
+  return html`<span class="disk-usage" title=${`${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)} free`}>
     <span class="bar" aria-hidden="true">
-      <i class="data" style=${share(disk.dataBytes)} />
-      <i class="log" style=${share(disk.logBytes)} />
-      <i class="other" style=${share(disk.totalBytes - disk.freeBytes - (disk.dataBytes ?? 0) - disk.logBytes)} />
+      <i class="other" style=${barWidth(disk.totalBytes - disk.freeBytes, disk.totalBytes)} />
     </span>
     ${bytes(disk.freeBytes)} free
   </span>`;
+}
+
+function DiskUse({ nodes }) {
+  const largest = Math.max(1, ...nodes.map(({ disk }) => disk?.usedBytes ?? 0));
+  return html`<${Panel} title="Disk use" hint="Measured about once a minute" flush>
+    <${Table} label="Disk use by node"
+        columns=${[
+          ['Node'],
+          ['Parts', 'wide'],
+          ...DISK_PARTS.map(([label, , color]) => [label, `number disk-part ${color}`]),
+          ['Total', 'number'],
+          ['Free', 'number'],
+          ['Measured', 'wide'],
+        ]}>
+      ${nodes.map(({ id, disk }) => html`<tr key=${id}>
+        <th scope="row">${id}</th>
+        <td class="wide">
+          ${disk?.measuredAt && html`<span class="disk-usage parts" aria-hidden="true"><span class="bar">
+            ${DISK_PARTS.map(([, field, color]) => html`<i key=${field} class=${color}
+              style=${barWidth(disk[field], largest)} />`)}
+          </span></span>`}
+        </td>
+        ${DISK_PARTS.map(([, field]) => html`<td key=${field} class="number">${bytes(disk?.[field])}</td>`)}
+        <td class="number"><strong>${bytes(disk?.usedBytes)}</strong></td>
+        <td class="number">${bytes(disk?.freeBytes)}</td>
+        <td class="wide">${disk?.measuredAt ? html`<${TimeAgo} at=${disk.measuredAt} />` : '–'}</td>
+      </tr>`)}
+    </${Table}>
+  </${Panel}>`;
 }
 
 const drainButton = (node, { any }) => (node.state === 'DRAINING' ? html`<${Button} icon="play" disabledReason=${any}
@@ -59,7 +95,7 @@ function NodeList({ cluster }) {
               ${lagText(node)}
               <small>at <${Seq} value=${node.appliedSeq} /></small>
             </td>
-            <td class="wide"><${DiskUsage} disk=${node.disk} /></td>
+            <td class="wide"><${FreeSpace} disk=${node.disk} /></td>
             <td class="number wide">${number(node.clients)}</td>
             <td class="number wide">${compact(node.readsPerSecond)}</td>
             <td class="wide">${engineName(node)}<small>Shared DB ${node.version ?? '–'}</small></td>
@@ -73,6 +109,7 @@ function NodeList({ cluster }) {
         })}
       </${Table}>
     </div>
+    <${DiskUse} nodes=${cluster.nodes} />
   </${Page}>`;
 }
 
@@ -116,12 +153,11 @@ function NodeDetail({ id, cluster }) {
           ['Engine', `${engineName(node)}`],
           ['Client address', html`<span class="mono">${node.clientAddress}</span>`],
           ['Started', html`<${TimeAgo} at=${node.startedAt} />`],
-          node.disk && ['Data', bytes(node.disk.dataBytes)],
-          node.disk && ['Raft log', bytes(node.disk.logBytes)],
-          ['Disk', html`<${DiskUsage} disk=${node.disk} />`],
+          ['Disk', html`<${FreeSpace} disk=${node.disk} />`],
         ]} />
       </${Panel}>
     </div>
+    <${DiskUse} nodes=${[node]} />
     ${!isLeader && html`<${Panel} title="Replication lag">
       <${Loaded} api=${metrics}>
         ${({ times, series, markers }) => html`<${Chart} title="" unit="transactions" times=${times} markers=${markers}

@@ -282,12 +282,20 @@ components:
           properties: {product: {type: string}, version: {type: string}, pid: {type: integer}, port: {type: integer}}
         disk:
           type: [object, "null"]
+          description: >-
+            The fullest disk of the node, and the space that its files occupy, as du counts it. The node measures the
+            files in the background. Their sizes are null until then.
           properties:
             level: {type: string, enum: [OK, WARN, REFUSE, FAILED]}
             freeBytes: {type: integer}
             totalBytes: {type: integer}
-            logBytes: {type: integer}
-            dataBytes: {type: [integer, "null"]}
+            logBytes: {type: integer, description: "The files of the Raft log. Until they are measured, its entries."}
+            dataBytes: {type: [integer, "null"], description: The files of the engine. Null without a managed engine.}
+            historyBytes: {type: [integer, "null"], description: The indexes of the transaction history.}
+            backupBytes: {type: [integer, "null"], description: The backups on this node.}
+            otherBytes: {type: [integer, "null"], description: All other files of the node.}
+            usedBytes: {type: [integer, "null"], description: The sum of the five parts.}
+            measuredAt: {type: [string, "null"], description: The time of the measurement.}
         copyPercent: {type: [number, "null"]}
         ageSeconds: {type: number, description: The age of these values.}
         clients: {type: [integer, "null"]}
