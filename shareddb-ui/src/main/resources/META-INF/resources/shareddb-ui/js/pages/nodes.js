@@ -4,7 +4,7 @@ import * as actions from '../actions.js';
 import { live, send, useApi } from '../api.js';
 import { Chart } from '../components/chart.js';
 import {
-  Button, Facts, isLagging, lagText, Loaded, NodeBadge, Page, Panel, Seq, Skeleton, Status, Table, TimeAgo,
+  Button, Facts, isLagging, lagText, Loaded, NodeBadge, Page, Panel, Seq, Skeleton, Table, TimeAgo,
 } from '../components/common.js';
 import { notifyFailure, OperationProgress } from '../components/dialog.js';
 import * as endpoints from '../endpoints.js';
