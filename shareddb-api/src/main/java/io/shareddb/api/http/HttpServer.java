@@ -8,10 +8,12 @@ import io.undertow.protocols.ssl.UndertowXnioSsl;
 import io.undertow.server.DefaultByteBufferPool;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.server.ServerConnection;
 import io.undertow.server.handlers.BlockingWriteTimeoutHandler;
 import io.undertow.server.handlers.GracefulShutdownHandler;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import io.undertow.server.protocol.proxy.ProxyProtocolOpenListener;
+import io.undertow.util.AttachmentKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -177,7 +179,8 @@ public final class HttpServer implements AutoCloseable {
             Optional<NodeTls> nodeTls,
             String nodeName,
             HttpHandler handler) {
-        return new HttpServer(bindAddress, Integer.MAX_VALUE, handler, (http, tls) -> {
+        HttpHandler tracking = nodeTls.map(config -> withTracking(config, handler)).orElse(handler);
+        return new HttpServer(bindAddress, Integer.MAX_VALUE, tracking, (http, tls) -> {
             Optional<UndertowXnioSsl> ssl = nodeTls.map(config -> tls.apply(new LoggingSslContext(config, nodeName)));
             if (proxied) {
                 return new ProxyProtocolOpenListener(http, ssl.orElse(null), http.getBufferPool(), OptionMap.EMPTY);
@@ -186,6 +189,30 @@ public final class HttpServer implements AutoCloseable {
                             wrapper -> wrapper.wrapExistingConnection(connection, OptionMap.EMPTY, false))
                     .orElse(connection));
         });
+    }
+
+    /** Lets {@code tls} close each connection when the peer's secret is no longer trusted. */
+    private static HttpHandler withTracking(NodeTls tls, HttpHandler handler) {
+        AttachmentKey<Runnable> tracked = AttachmentKey.create(Runnable.class);
+        return exchange -> {
+            ServerConnection connection = exchange.getConnection();
+            if (connection.getAttachment(tracked) == null) {
+                Runnable untrack = tls.track(connection.getSslSession(), () -> closeOnIoThread(connection));
+                connection.putAttachment(tracked, untrack);
+                connection.addCloseListener(_ -> untrack.run());
+            }
+            if (connection.isOpen()) {
+                handler.handleRequest(exchange);
+            }
+        };
+    }
+
+    private static void closeOnIoThread(ServerConnection connection) {
+        if (Thread.currentThread().equals(connection.getIoThread())) {
+            IoUtils.safeClose(connection);
+        } else {
+            connection.getIoThread().execute(() -> IoUtils.safeClose(connection));
+        }
     }
 
     private static HttpServer startPublic(

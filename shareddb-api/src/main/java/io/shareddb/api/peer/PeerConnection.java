@@ -29,6 +29,7 @@ final class PeerConnection extends DefaultBHttpClientConnection {
 
     private final SocketChannel channel;
     private boolean handshaking; // From the start of the TLS handshake until the first request has been sent.
+    private volatile Runnable untrack = () -> {};
 
     /** Creates a connection whose {@link #socket} is not connected yet. */
     PeerConnection() throws IOException {
@@ -48,6 +49,10 @@ final class PeerConnection extends DefaultBHttpClientConnection {
         secure.setSSLParameters(tls.parameters());
         handshaking = true;
         secure.startHandshake();
+        untrack = tls.track(secure.getSession(), this::close);
+        if (!isOpen()) { // Another thread has closed the connection meanwhile.
+            untrack.run();
+        }
         bind(secure, socket());
     }
 
@@ -92,6 +97,7 @@ final class PeerConnection extends DefaultBHttpClientConnection {
     @Override
     public void close() {
         IoUtils.safeClose(channel);
+        untrack.run();
     }
 
     @Override

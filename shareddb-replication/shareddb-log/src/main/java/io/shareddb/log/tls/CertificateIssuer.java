@@ -63,7 +63,7 @@ public final class CertificateIssuer {
     /** Issues a self-signed certificate. */
     public static X509Certificate selfSigned(KeyPair keys, Content content) {
         X500Name name = name(content.name());
-        return sign(name, keys.getPrivate(), name, keys.getPublic(), content);
+        return sign(name, keys.getPrivate(), name, keys.getPublic(), content, false);
     }
 
     /**
@@ -73,7 +73,12 @@ public final class CertificateIssuer {
      * @param issuerKey the key that signs the certificate
      */
     static X509Certificate issue(X500Principal issuer, PrivateKey issuerKey, PublicKey key, Content content) {
-        return sign(X500Name.getInstance(issuer.getEncoded()), issuerKey, name(content.name()), key, content);
+        return sign(X500Name.getInstance(issuer.getEncoded()), issuerKey, name(content.name()), key, content, false);
+    }
+
+    /** Issues a certificate like {@link #issue}, for a key that may itself sign certificates. */
+    static X509Certificate issueAuthority(X500Principal issuer, PrivateKey issuerKey, PublicKey key, Content content) {
+        return sign(X500Name.getInstance(issuer.getEncoded()), issuerKey, name(content.name()), key, content, true);
     }
 
     private static X500Name name(String commonName) {
@@ -83,7 +88,7 @@ public final class CertificateIssuer {
     }
 
     private static X509Certificate sign(
-            X500Name issuer, PrivateKey issuerKey, X500Name subject, PublicKey key, Content content) {
+            X500Name issuer, PrivateKey issuerKey, X500Name subject, PublicKey key, Content content, boolean isCa) {
         try {
             JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     issuer,
@@ -92,7 +97,7 @@ public final class CertificateIssuer {
                     Date.from(content.notAfter()),
                     subject,
                     key);
-            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isCa));
             if (!content.hosts().isEmpty()) {
                 GeneralName[] hosts = content.hosts().stream()
                         .map(host -> new GeneralName(

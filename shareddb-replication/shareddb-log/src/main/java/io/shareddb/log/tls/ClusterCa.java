@@ -35,12 +35,14 @@ final class ClusterCa {
     private static final Instant NOT_BEFORE = Instant.parse("2000-01-01T00:00:00Z");
     private static final Instant NOT_AFTER = Instant.parse("9999-12-31T23:59:59Z"); // RFC 5280: no expiration date
 
+    private final String commonName;
     private final X500Principal name;
     private final PrivateKey privateKey;
     private final PublicKey publicKey;
 
-    private ClusterCa(X500Principal name, PrivateKey privateKey, PublicKey publicKey) {
-        this.name = name;
+    private ClusterCa(String commonName, PrivateKey privateKey, PublicKey publicKey) {
+        this.commonName = commonName;
+        this.name = new X500Principal("CN=" + commonName);
         this.privateKey = privateKey;
         this.publicKey = publicKey;
     }
@@ -60,8 +62,8 @@ final class ClusterCa {
                     curve));
             PrivateKey privateKey = factory.generatePrivate(new ECPrivateKeySpec(scalar, curve));
             byte[] fingerprint = MessageDigest.getInstance("SHA-256").digest(publicKey.getEncoded());
-            String name = "CN=shareddb authority " + HexFormat.of().formatHex(fingerprint, 0, FINGERPRINT_BYTES);
-            return new ClusterCa(new X500Principal(name), privateKey, publicKey);
+            String name = "shareddb authority " + HexFormat.of().formatHex(fingerprint, 0, FINGERPRINT_BYTES);
+            return new ClusterCa(name, privateKey, publicKey);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM does not support the elliptic curve P-256", e);
         }
@@ -88,6 +90,12 @@ final class ClusterCa {
     X509Certificate issue(String node, KeyPair keys) {
         var content = new CertificateIssuer.Content(node, List.of(), NOT_BEFORE, NOT_AFTER);
         return CertificateIssuer.issue(name, privateKey, keys.getPublic(), content);
+    }
+
+    /** Issues a certificate with which a peer that trusts only this CA accepts the certificates of {@code other}. */
+    X509Certificate crossSign(ClusterCa other) {
+        var content = new CertificateIssuer.Content(other.commonName, List.of(), NOT_BEFORE, NOT_AFTER);
+        return CertificateIssuer.issueAuthority(name, privateKey, other.publicKey, content);
     }
 
     TrustAnchor trustAnchor() {

@@ -1,9 +1,11 @@
 package io.shareddb.log.tls;
 
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,18 +16,22 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +49,7 @@ public final class NodeTls {
     private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256"}; // Netty's channels offer all of TLS 1.3.
 
     private final SSLContext context;
+    private final Optional<Identity> identity;
     private final String troubleshootingHint;
     private final AtomicInteger renewals = new AtomicInteger();
     private volatile Credentials current;
@@ -53,27 +60,31 @@ public final class NodeTls {
      */
     private record Credentials(
             List<X509Certificate> chain,
-            List<X509Certificate> authorities,
+            List<TrustAnchor> anchors,
             SSLContext jdk,
             SslContext nettyClient,
             SslContext nettyServer) {}
 
-    private NodeTls(Credentials initial, String troubleshootingHint) {
+    /** The state of a node with a secret that outlasts each change of the secret. */
+    private record Identity(String node, KeyPair keys, TrustedConnections connections) {}
+
+    private NodeTls(Credentials initial, Optional<Identity> identity, String troubleshootingHint) {
+        this.identity = identity;
         this.current = initial;
         this.troubleshootingHint = troubleshootingHint;
         this.context = new CurrentSslContext(() -> current.jdk());
     }
 
     private static Credentials credentials(
-            PrivateKey key, List<X509Certificate> chain, List<TrustAnchor> anchors, TlsProvider provider) {
+            PrivateKey key,
+            List<X509Certificate> chain,
+            List<TrustAnchor> anchors,
+            PeerTrust trust,
+            TlsProvider provider) {
         X509ExtendedKeyManager keys = keyManager(key, chain);
-        PeerTrust trust = new PeerTrust(Set.copyOf(anchors));
         return new Credentials(
                 chain,
-                anchors.stream()
-                        .map(TrustAnchor::getTrustedCert)
-                        .filter(Objects::nonNull)
-                        .toList(),
+                List.copyOf(anchors),
                 context(keys, trust),
                 provider.build(SslContextBuilder.forClient()
                         .keyManager(keys)
@@ -93,14 +104,25 @@ public final class NodeTls {
      * @param alsoTrusted a second secret that is also trusted during a secret rotation
      */
     public static NodeTls ofSecret(String node, byte[] secret, Optional<byte[]> alsoTrusted) {
+        Identity identity = new Identity(node, CertificateIssuer.generateKeyPair(), new TrustedConnections());
+        Credentials initial = credentials(identity, secret, alsoTrusted, false);
+        identity.connections().trustOnly(initial.anchors());
+        return new NodeTls(initial, Optional.of(identity), "is CLUSTER_SECRET the same on all nodes?");
+    }
+
+    private static Credentials credentials(
+            Identity identity, byte[] secret, Optional<byte[]> alsoTrusted, boolean provesBoth) {
         ClusterCa authority = ClusterCa.of(secret);
-        KeyPair keys = CertificateIssuer.generateKeyPair();
-        X509Certificate nodeCertificate = authority.issue(node, keys);
+        List<X509Certificate> chain = new ArrayList<>(List.of(authority.issue(identity.node(), identity.keys())));
         List<TrustAnchor> anchors = new ArrayList<>(List.of(authority.trustAnchor()));
-        alsoTrusted.ifPresent(other -> anchors.add(ClusterCa.of(other).trustAnchor()));
-        return new NodeTls(
-                credentials(keys.getPrivate(), List.of(nodeCertificate), anchors, TlsProvider.fastest()),
-                "is CLUSTER_SECRET the same on all nodes?");
+        alsoTrusted.map(ClusterCa::of).ifPresent(other -> {
+            anchors.add(other.trustAnchor());
+            if (provesBoth) {
+                chain.add(other.crossSign(authority));
+            }
+        });
+        PeerTrust trust = new PeerTrust(Set.copyOf(anchors), InstantSource.system(), identity.connections()::addProof);
+        return credentials(identity.keys().getPrivate(), List.copyOf(chain), anchors, trust, TlsProvider.fastest());
     }
 
     /**
@@ -121,13 +143,15 @@ public final class NodeTls {
         List<TrustAnchor> anchors = PemFiles.readCertificates(authorities).stream()
                 .map(trusted -> new TrustAnchor(trusted, null))
                 .toList();
+        PeerTrust trust = new PeerTrust(Set.copyOf(anchors));
         try {
-            new PeerTrust(Set.copyOf(anchors)).checkClientTrusted(chain.toArray(new X509Certificate[0]), "");
+            trust.checkClientTrusted(chain.toArray(new X509Certificate[0]), "");
         } catch (GeneralSecurityException e) {
             throw new IOException(certificate + " would be refused by the other nodes: " + e.getMessage(), e);
         }
         return new NodeTls(
-                credentials(privateKey, chain, anchors, TlsProvider.JDK), // The peers' keys may be of any type.
+                credentials(privateKey, chain, anchors, trust, TlsProvider.JDK), // The peers' keys may be of any type.
+                Optional.empty(),
                 "is CLUSTER_TLS_CA the same on all nodes, and has it issued their certificates?");
     }
 
@@ -215,7 +239,10 @@ public final class NodeTls {
 
     /** Returns the trusted authorities in file order. An authority that derives from a secret has no certificate. */
     public List<X509Certificate> authorities() {
-        return current.authorities();
+        return current.anchors().stream()
+                .map(TrustAnchor::getTrustedCert)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /**
@@ -226,7 +253,52 @@ public final class NodeTls {
         renewals.incrementAndGet();
     }
 
-    /** Counts the calls of {@link #replaceWith}. An older connection does not prove that a new one would succeed. */
+    /**
+     * Replaces the secrets of {@link #ofSecret}. Closes the {@linkplain #track tracked} connections of each peer that
+     * has proven neither of them in any handshake. Calls must not overlap.
+     *
+     * @param provesBoth whether this node is also accepted by peers that have only {@code alsoTrusted}
+     */
+    public void useSecrets(byte[] secret, Optional<byte[]> alsoTrusted, boolean provesBoth) {
+        Identity own = identity.orElseThrow(() -> new IllegalStateException("the certificates come from files"));
+        Credentials next = credentials(own, secret, alsoTrusted, provesBoth);
+        // Handshakes with either set of credentials may complete while the credentials are replaced.
+        own.connections().trustOnly(Stream.concat(current.anchors().stream(), next.anchors().stream()).toList());
+        current = next;
+        own.connections().trustOnly(next.anchors());
+        renewals.incrementAndGet();
+    }
+
+    /**
+     * Tracks a connection whose handshake has completed. Does nothing if the certificates come from files.
+     *
+     * @param close runs on any thread if the peer's secret is no longer trusted, and must not block
+     * @return the action that the caller must run when the connection has closed
+     */
+    public Runnable track(SSLSession session, Runnable close) {
+        if (identity.isPresent()) {
+            try {
+                return identity.get().connections().add(session.getPeerCertificates()[0].getPublicKey(), close);
+            } catch (SSLPeerUnverifiedException e) {
+                close.run();
+            }
+        }
+        return () -> {};
+    }
+
+    /** Tracks a channel from the end of its handshake until it closes, and returns {@code handler}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The methods return the future that they were called on.
+    public SslHandler track(Channel channel, SslHandler handler) {
+        handler.handshakeFuture().addListener(handshake -> {
+            if (handshake.isSuccess()) {
+                Runnable untrack = track(handler.engine().getSession(), channel::close);
+                channel.closeFuture().addListener(_ -> untrack.run());
+            }
+        });
+        return handler;
+    }
+
+    /** Counts the changes of the credentials. An older connection does not prove that a new one would succeed. */
     public int renewals() {
         return renewals.get();
     }

@@ -2,11 +2,13 @@ package io.shareddb.log.tls;
 
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.security.PublicKey;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXCertPathValidatorResult;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
@@ -18,6 +20,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -40,6 +43,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
     private final InstantSource clock;
     private final Set<TrustAnchor> anchors;
     private final Set<X509Certificate> anchorCertificates;
+    private final BiConsumer<PublicKey, TrustAnchor> onAccepted;
 
     // A follower connects to the leader for each session, and verifying a signature costs more than the handshake.
     private volatile List<X509Certificate> lastAccepted = List.of();
@@ -49,6 +53,12 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     PeerTrust(Set<TrustAnchor> anchors, InstantSource clock) {
+        this(anchors, clock, (_, _) -> {});
+    }
+
+    /** Creates a trust manager that passes each accepted key to {@code onAccepted}, with each CA that certifies it. */
+    PeerTrust(Set<TrustAnchor> anchors, InstantSource clock, BiConsumer<PublicKey, TrustAnchor> onAccepted) {
+        this.onAccepted = onAccepted;
         this.clock = clock;
         this.anchors = Set.copyOf(anchors);
         this.anchorCertificates = anchors.stream()
@@ -67,11 +77,16 @@ final class PeerTrust extends X509ExtendedTrustManager {
             return;
         }
         try {
-            PKIXParameters parameters = new PKIXParameters(anchors);
-            parameters.setRevocationEnabled(false);
-            parameters.setDate(Date.from(clock.instant()));
-            var certificates = CertificateFactory.getInstance("X.509").generateCertPath(path);
-            CertPathValidator.getInstance("PKIX").validate(certificates, parameters);
+            // During a rotation of the secret, a second certificate links the peer's CA to the previous one.
+            boolean crossSigned = path.size() == 2 && anchorCertificates.isEmpty();
+            if (crossSigned && isIssuedByAnchor(path.getFirst())) {
+                validate(path.subList(0, 1));
+                if (isIssuedByAnchor(path.getLast())) {
+                    validate(path);
+                }
+            } else {
+                validate(path);
+            }
             lastAccepted = List.copyOf(path);
         } catch (CertPathValidatorException e) {
             X509Certificate invalid = path.get(Math.max(0, e.getIndex()));
@@ -80,6 +95,20 @@ final class PeerTrust extends X509ExtendedTrustManager {
         } catch (GeneralSecurityException e) {
             throw new RejectedCertificateException("its certificate cannot be checked: " + e.getMessage(), e);
         }
+    }
+
+    private boolean isIssuedByAnchor(X509Certificate certificate) {
+        return anchors.stream().map(TrustAnchor::getCA).anyMatch(certificate.getIssuerX500Principal()::equals);
+    }
+
+    private void validate(List<X509Certificate> path) throws GeneralSecurityException {
+        PKIXParameters parameters = new PKIXParameters(anchors);
+        parameters.setRevocationEnabled(false);
+        parameters.setDate(Date.from(clock.instant()));
+        var certificates = CertificateFactory.getInstance("X.509").generateCertPath(path);
+        var result = (PKIXCertPathValidatorResult)
+                CertPathValidator.getInstance("PKIX").validate(certificates, parameters);
+        onAccepted.accept(result.getPublicKey(), result.getTrustAnchor());
     }
 
     private boolean isCurrent(List<X509Certificate> path) {

@@ -14,6 +14,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.shareddb.log.NodeId;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,16 +172,16 @@ public final class NettyLogTransport implements LogTransport {
 
     private void initInbound(Channel channel) {
         SilenceLimit.LOG.applyTo(channel);
-        settings.tls().ifPresent(tls -> addTls(channel, tls.nettyServer().newEngine(channel.alloc())));
+        settings.tls().ifPresent(tls -> addTls(channel, tls, tls.nettyServer()));
         FrameDecoder decoder = new FrameDecoder(Hello.MAX_BYTES);
         channel.pipeline()
                 .addLast(decoder, new InboundHandler(settings.cluster(), self(), decoder, receiver(), inbound));
     }
 
-    private void addTls(Channel channel, SSLEngine engine) {
-        SslHandler handler = new SslHandler(engine, handshakeExecutor);
+    private void addTls(Channel channel, NodeTls tls, SslContext context) {
+        SslHandler handler = new SslHandler(context.newEngine(channel.alloc()), handshakeExecutor);
         handler.setHandshakeTimeout(Hello.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        channel.pipeline().addLast(handler);
+        channel.pipeline().addLast(tls.track(channel, handler));
     }
 
     /** Logs the failure of a connection. {@code peer} describes the presumed remote node. */
@@ -237,7 +237,7 @@ public final class NettyLogTransport implements LogTransport {
                 }
             });
         }
-        settings.tls().ifPresent(tls -> addTls(channel, tls.nettyClient().newEngine(channel.alloc())));
+        settings.tls().ifPresent(tls -> addTls(channel, tls, tls.nettyClient()));
         OutboundHandler handler = new OutboundHandler(
                 new Hello(settings.cluster(), self(), peer.id()),
                 peer::onConnected,

@@ -72,7 +72,8 @@ final class Tunnel {
                     .addListener(closed -> opened.tryFailure(new IOException(name + " does not serve " + service)));
             SilenceLimit.SESSION.applyTo(remote);
             remote.writeAndFlush(marker());
-            tls.ifPresent(keys -> remote.pipeline().addFirst(keys.nettyClient().newHandler(remote.alloc())));
+            tls.map(keys -> keys.track(remote, keys.nettyClient().newHandler(remote.alloc())))
+                    .ifPresent(handler -> remote.pipeline().addFirst(handler));
             remote.writeAndFlush(Unpooled.copiedBuffer(key(service), StandardCharsets.US_ASCII));
         });
         return opened;
@@ -85,7 +86,8 @@ final class Tunnel {
      */
     static void accept(Channel peer, Optional<NodeTls> tls, Map<String, Consumer<Channel>> services) {
         SilenceLimit.SESSION.applyTo(peer);
-        tls.ifPresent(keys -> peer.pipeline().addLast(keys.nettyServer().newHandler(peer.alloc())));
+        tls.map(keys -> keys.track(peer, keys.nettyServer().newHandler(peer.alloc())))
+                .ifPresent(handler -> peer.pipeline().addLast(handler));
         peer.pipeline().addLast(new Preamble(KEY_BYTES, (channel, key) -> {
             Consumer<Channel> service = services.get(key);
             if (service == null) {
