@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** An engine's program on this machine, which a node can run as a managed engine. Immutable. */
 public interface EngineInstallation {
@@ -29,7 +30,8 @@ public interface EngineInstallation {
      * @param account the clients' account, which the first start creates with all privileges
      * @param certificate the engine's certificate, or empty to run without TLS
      * @param owner the node and its cluster
-     * @param peerKeys the keys that all nodes share: the current one, and then the previous one during a rotation
+     * @param peerKeys supplies the keys that all nodes share, beginning with the one in use. An engine that needs
+     *     them asks exactly once for each start, which tells a rotation the keys of the running process.
      */
     record Resources(
             Path directory,
@@ -38,7 +40,7 @@ public interface EngineInstallation {
             Credentials account,
             Optional<Certificate> certificate,
             EngineOwner owner,
-            List<String> peerKeys,
+            Supplier<List<String>> peerKeys,
             MemoryBudget memory) {
         @Override
         public String toString() {

@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -158,7 +159,7 @@ public final class NodeEngineFactory {
                 account(),
                 Optional.empty(),
                 new EngineOwner(membership.clusterId(), local.id().value()),
-                List.of(),
+                List::of,
                 memory);
         boolean acceptsRecomputed = config.rebuild().orElseThrow().acceptsRecomputed();
         new Rebuild(source, point, layout.rebuild(), statusListener, acceptsRecomputed).run(seed -> {
@@ -251,7 +252,7 @@ public final class NodeEngineFactory {
      * @param statusListener receives a description of what this method is waiting for
      */
     public EngineProcess create(
-            Membership membership, LocalNode local, List<String> peerKeys, Consumer<String> statusListener)
+            Membership membership, LocalNode local, Supplier<List<String>> peerKeys, Consumer<String> statusListener)
             throws IOException, InterruptedException {
         EngineOwner owner = new EngineOwner(
                 membership.clusterId(),

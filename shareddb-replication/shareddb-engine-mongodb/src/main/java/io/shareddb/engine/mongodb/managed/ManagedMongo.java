@@ -80,7 +80,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         this.resources = resources;
         this.configuredOptions = config.options();
         this.home = new Mongod.Home(
-                program, directory, resources.port(), KeyFile.derive(resources.peerKeys()), config.memoryMegabytes());
+                program, directory, resources.port(), new KeyFile(List.of()), config.memoryMegabytes());
         this.sockets = SocketDirectory.choose(directory, MAX_SOCKET_NAME_BYTES);
         this.lastGoodOptions = new LastGoodOptions(directory, config.memoryMegabytes(), config.options());
         this.featureVersion = new FeatureVersion(home.data(), program.version());
@@ -98,6 +98,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         return new DataOptions(configuredOptions);
     }
 
+    /** Returns the engine's parameters without the keys, which each start reads anew. */
     public Mongod.Home home() {
         return home;
     }
@@ -182,7 +183,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
             options.add("--setParameter=clientSourceAuthenticationRestrictionMode=origin");
         }
         options.addAll(configuredOptions);
-        Mongod launched = new Mongod(home, sockets, options);
+        Mongod launched = new Mongod(home.withKeys(KeyFile.derive(resources.peerKeys().get())), sockets, options);
         server = launched;
         Files.writeString(pidFile(), launched.process().pid() + "\n");
         return launched;

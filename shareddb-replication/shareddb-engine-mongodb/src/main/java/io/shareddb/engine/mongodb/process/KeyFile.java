@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * The keys with which engines and operators log in to an engine as {@value #USER}. Clients cannot change or drop that
  * account. Immutable.
  *
- * @param keys the current key, followed by the previous one during a rotation
+ * @param keys the key in use, followed by the other accepted one during a rotation
  * @see <a href="https://www.mongodb.com/docs/manual/tutorial/rotate-key-replica-set/">Rotate keys</a>
  */
 public record KeyFile(List<String> keys) {

@@ -54,6 +54,10 @@ public final class Mongod {
      * @param cacheMegabytes the size of the cache; smaller values are raised to the engine's minimum of 256
      */
     public record Home(MongodProgram program, Path directory, int port, KeyFile keys, int cacheMegabytes) {
+        public Home withKeys(KeyFile newKeys) {
+            return new Home(program, directory, port, newKeys, cacheMegabytes);
+        }
+
         public Path data() {
             return Volumes.resolve(directory, "data");
         }
