@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The protocol that the clients of one engine family speak. A node finds it with {@link ServiceLoader}, so an
@@ -41,18 +42,14 @@ public interface WireProtocol {
      * @param leaderOnly whether clients may log in only while this node is the leader
      * @param replicaSetName the name under which MongoDB drivers see the nodes as a replica set, or an empty string
      * @param allowsRemoteClients supplies whether clients on other machines may connect
-     * @param peerKeys the keys that all nodes share: the current one, and then any previous one; never logged
+     * @param peerKeys supplies the keys that all nodes share now, beginning with the one in use; never logged
      */
     record LoginPolicy(
             Predicate<String> admitsUser,
             boolean leaderOnly,
             String replicaSetName,
             BooleanSupplier allowsRemoteClients,
-            List<String> peerKeys) {
-        public LoginPolicy {
-            peerKeys = List.copyOf(peerKeys);
-        }
-
+            Supplier<List<String>> peerKeys) {
         @Override
         public String toString() {
             return "LoginPolicy";

@@ -57,7 +57,7 @@ class HandshakeTest {
     private ProxyConfig config = allowing("192.0.2.1");
     private final ProxyNode node = withFrozenClock(ProxyNode.create(
             () -> config,
-            new WireProtocol.LoginPolicy(user -> true, true, "", () -> true, List.of()),
+            new WireProtocol.LoginPolicy(user -> true, true, "", () -> true, List::of),
             host,
             new ProxyMetrics(List.of()),
             channel.eventLoop()));

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mongodb.admin;
 
 import com.mongodb.ErrorCategory;
+import com.mongodb.MongoCredential;
 import com.mongodb.MongoException;
 import com.mongodb.MongoWriteException;
 import com.mongodb.ReadConcern;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -44,8 +46,7 @@ final class MetadataDatabase implements AutoCloseable {
     private static final int WRITE_TIMEOUT_SECONDS = 10;
 
     private final ProxyNode node;
-    private final LoopbackClient client;
-    private final MongoDatabase primary;
+    private final int proxyPort;
     private final ExecutorService background = new ThreadPoolExecutor(
             0,
             1,
@@ -55,10 +56,28 @@ final class MetadataDatabase implements AutoCloseable {
             DaemonThreads.factory("api-metadata"),
             new ThreadPoolExecutor.DiscardPolicy());
 
+    private MongoCredential credential; // Guarded by this, like the next two fields.
+    private LoopbackClient client;
+    private boolean closed;
+
     MetadataDatabase(ProxyNode node, int proxyPort) {
         this.node = node;
-        this.client = LoopbackClient.open(proxyPort, node.keyFile().credential());
-        this.primary = client.driver()
+        this.proxyPort = proxyPort;
+        this.credential = node.keyFile().credential();
+        this.client = LoopbackClient.open(proxyPort, credential);
+    }
+
+    /** Replaces the client after a rotation of the cluster secret, because a driver cannot change its password. */
+    private synchronized MongoDatabase primary() {
+        MongoCredential wanted = node.keyFile().credential();
+        if (!closed && !wanted.equals(credential)) {
+            // The operations in progress may still use the former client.
+            CompletableFuture.delayedExecutor(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .execute(client::close);
+            credential = wanted;
+            client = LoopbackClient.open(proxyPort, wanted);
+        }
+        return client.driver()
                 .getDatabase(DATABASE)
                 .withReadConcern(ReadConcern.MAJORITY)
                 .withWriteConcern(WriteConcern.MAJORITY);
@@ -84,7 +103,7 @@ final class MetadataDatabase implements AutoCloseable {
     List<Document> read(
             String name, Freshness freshness, Function<MongoCollection<Document>, FindIterable<Document>> query) {
         try {
-            MongoDatabase source = freshness == Freshness.CONFIRMED ? primary : localDatabase(node.engine(), DATABASE);
+            MongoDatabase source = freshness == Freshness.CONFIRMED ? primary() : localDatabase(node.engine(), DATABASE);
             return query.apply(source.getCollection(PREFIX + name)).into(new ArrayList<>());
         } catch (MongoException | EngineException | IllegalStateException e) {
             throw new ProblemException(Problem.unavailable("cannot read the cluster's metadata: " + e.getMessage()));
@@ -104,7 +123,7 @@ final class MetadataDatabase implements AutoCloseable {
     <T> T onPrimary(String name, Function<MongoCollection<Document>, T> operation) {
         try {
             return operation.apply(
-                    primary.getCollection(PREFIX + name).withTimeout(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+                    primary().getCollection(PREFIX + name).withTimeout(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (MongoException | IllegalStateException e) {
             throw new ProblemException(
                     Problem.unavailable("the primary did not confirm the operation: " + e.getMessage()));
@@ -160,7 +179,8 @@ final class MetadataDatabase implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         background.shutdownNow();
         client.close();
     }

@@ -27,7 +27,6 @@ public record ProxyNode(
         ProxyHost host,
         SessionTable<ManagedSession> sessions,
         LocalEngine engine,
-        KeyFile keyFile,
         FailedLogins failedLogins,
         OpenTransactions transactions,
         NodeMemory memory,
@@ -45,7 +44,6 @@ public record ProxyNode(
                 host,
                 new SessionTable<>(new SecureRandom(), new Admission(current::get, metrics)),
                 new LocalEngine(host),
-                KeyFile.derive(logins.peerKeys()),
                 new FailedLogins(System::nanoTime),
                 new OpenTransactions(),
                 new NodeMemory(Runtime.getRuntime().maxMemory()),
@@ -60,6 +58,11 @@ public record ProxyNode(
 
     public ProxyConfig config() {
         return Objects.requireNonNull(currentConfig.get());
+    }
+
+    /** Returns the present keys of the operators' own account, which change during a rotation of the secret. */
+    public KeyFile keyFile() {
+        return KeyFile.derive(logins.peerKeys().get());
     }
 
     /** Returns whether a client or a caller of the API may log in as {@code user}. */

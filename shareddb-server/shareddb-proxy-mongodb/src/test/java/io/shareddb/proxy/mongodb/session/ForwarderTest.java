@@ -40,7 +40,7 @@ class ForwarderTest {
     private final List<EmbeddedChannel> streams = host.streams;
     private final ProxyNode node = ProxyNode.create(
             ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1")),
-            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List.of("key")),
+            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, () -> List.of("key")),
             host);
     private final Link link = new Link(client);
     private Forwarder forwarder = forwarder(Origin.CLIENT);

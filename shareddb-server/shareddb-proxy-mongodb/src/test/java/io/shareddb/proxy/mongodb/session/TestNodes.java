@@ -15,7 +15,7 @@ public final class TestNodes {
     public static ProxyNode create(ProxyHost host, String allowedClients, boolean leaderOnly) {
         ProxyNode node = ProxyNode.create(
                 ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse(allowedClients)),
-                new WireProtocol.LoginPolicy(user -> true, leaderOnly, "", () -> true, List.of("00".repeat(32))),
+                new WireProtocol.LoginPolicy(user -> true, leaderOnly, "", () -> true, () -> List.of("00".repeat(32))),
                 host);
         return new ProxyNode(
                 node.currentConfig(),
@@ -23,7 +23,6 @@ public final class TestNodes {
                 node.host(),
                 node.sessions(),
                 node.engine(),
-                node.keyFile(),
                 new FailedLogins(() -> 0),
                 node.transactions(),
                 node.memory(),

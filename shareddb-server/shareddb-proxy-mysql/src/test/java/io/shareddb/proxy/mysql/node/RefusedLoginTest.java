@@ -90,7 +90,7 @@ class RefusedLoginTest {
     @ParameterizedTest
     @CsvSource({"true, 1290", "false, 1045"})
     void followerChecksPasswordsUnlessLoginsAreLimitedToTheLeader(boolean leaderOnly, int error) throws IOException {
-        var logins = new WireProtocol.LoginPolicy(user -> true, leaderOnly, "", () -> true, List.of());
+        var logins = new WireProtocol.LoginPolicy(user -> true, leaderOnly, "", () -> true, List::of);
         try (MySqlNodeProxy proxy = new MySqlNodeProxy(CONFIG, logins, host)) {
             proxy.endpoint().listen();
 

@@ -17,7 +17,7 @@ class CatalogCacheTest {
                 () -> {
                     throw new UnsupportedOperationException();
                 },
-                new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List.of()),
+                new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List::of),
                 host,
                 new ProxyMetrics(List.of()),
                 new EmbeddedChannel().eventLoop());

@@ -54,7 +54,7 @@ class CommitGuardTest {
             () -> {
                 throw new UnsupportedOperationException();
             },
-            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List.of()),
+            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List::of),
             host,
             new ProxyMetrics(List.of()),
             client.eventLoop());

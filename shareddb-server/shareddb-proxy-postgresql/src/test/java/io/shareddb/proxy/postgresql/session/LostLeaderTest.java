@@ -68,7 +68,7 @@ class LostLeaderTest {
             .build();
     private final ProxyNode node = ProxyNode.create(
             () -> config,
-            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List.of()),
+            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List::of),
             host,
             new ProxyMetrics(List.of()),
             client.eventLoop());

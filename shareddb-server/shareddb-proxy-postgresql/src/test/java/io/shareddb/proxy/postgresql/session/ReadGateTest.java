@@ -46,7 +46,7 @@ class ReadGateTest {
             () -> ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1")).toBuilder()
                     .consistency(nodeLevel)
                     .build(),
-            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List.of()),
+            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List::of),
             host,
             new ProxyMetrics(List.of()),
             client.eventLoop());
