@@ -6,13 +6,13 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts data with AES-256-GCM so that only nodes of the cluster can read it, wherever it is stored. Immutable and
- * thread-safe.
+ * Encrypts data with AES-256-GCM so that only nodes of the cluster can read it, wherever it is stored. Thread-safe.
  *
  * <p>Output layout:
  *
@@ -26,7 +26,7 @@ public final class AeadCipher {
     private static final int TAG_BITS = 128;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final List<SecretKeySpec> keys;
+    private final Supplier<List<byte[]>> keys;
 
     /**
      * Creates a cipher.
@@ -34,7 +34,12 @@ public final class AeadCipher {
      * @param keys at least one key, 32 bytes each; the first key encrypts, and all keys decrypt
      */
     public AeadCipher(List<byte[]> keys) {
-        this.keys = keys.stream().map(key -> new SecretKeySpec(key, "AES")).toList();
+        this(() -> keys);
+    }
+
+    /** Creates a cipher that asks for its keys at each use, so that they can rotate. */
+    public AeadCipher(Supplier<List<byte[]>> keys) {
+        this.keys = keys;
     }
 
     /**
@@ -47,7 +52,7 @@ public final class AeadCipher {
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         try {
-            byte[] ciphertext = newCipher(Cipher.ENCRYPT_MODE, keys.get(0), nonce, associatedData)
+            byte[] ciphertext = newCipher(Cipher.ENCRYPT_MODE, keys.get().getFirst(), nonce, associatedData)
                     .doFinal(plaintext);
             byte[] message = Arrays.copyOf(nonce, NONCE_BYTES + ciphertext.length);
             System.arraycopy(ciphertext, 0, message, NONCE_BYTES, ciphertext.length);
@@ -62,7 +67,7 @@ public final class AeadCipher {
      * match.
      */
     public Optional<byte[]> decrypt(byte[] message, String associatedData) {
-        return keys.stream()
+        return keys.get().stream()
                 .map(key -> decrypt(key, message, associatedData))
                 .flatMap(Optional::stream)
                 .findFirst();
@@ -70,10 +75,10 @@ public final class AeadCipher {
 
     /** Returns whether {@code message} was encrypted with the first key, and so needs no re-encryption. */
     public boolean usesCurrentKey(byte[] message, String associatedData) {
-        return decrypt(keys.get(0), message, associatedData).isPresent();
+        return decrypt(keys.get().getFirst(), message, associatedData).isPresent();
     }
 
-    private static Optional<byte[]> decrypt(SecretKeySpec key, byte[] message, String associatedData) {
+    private static Optional<byte[]> decrypt(byte[] key, byte[] message, String associatedData) {
         if (message.length < NONCE_BYTES + TAG_BITS / 8) {
             return Optional.empty();
         }
@@ -86,10 +91,10 @@ public final class AeadCipher {
         }
     }
 
-    private static Cipher newCipher(int mode, SecretKeySpec key, byte[] nonce, String associatedData)
+    private static Cipher newCipher(int mode, byte[] key, byte[] nonce, String associatedData)
             throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance(TRANSFORMATION);
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
+        cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, nonce));
         cipher.updateAAD(associatedData.getBytes(StandardCharsets.UTF_8));
         return cipher;
     }

@@ -17,9 +17,14 @@ public final class ClusterSecretFile {
 
     private ClusterSecretFile() {}
 
+    /** Returns the secret file in {@code directory}, which may not exist yet. */
+    public static Path in(Path directory) {
+        return directory.resolve(FILE_NAME);
+    }
+
     /** Returns the secret file in {@code directory}, if it exists. */
     public static Optional<Path> find(Path directory) {
-        return Optional.of(directory.resolve(FILE_NAME)).filter(Files::exists);
+        return Optional.of(in(directory)).filter(Files::exists);
     }
 
     /**
@@ -27,7 +32,7 @@ public final class ClusterSecretFile {
      * its owner. The caller must ensure that the file is not created concurrently.
      */
     public static Path findOrCreate(Path directory) throws IOException {
-        Path file = directory.resolve(FILE_NAME);
+        Path file = in(directory);
         if (!Files.exists(file)) {
             DurableFiles.write(file, ClusterSecret.generate(new SecureRandom()) + "\n");
         }

@@ -31,15 +31,15 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The access control of a node's management API, and the endpoints related to it.
  *
  * @param access the access rules for the HTTP server
  * @param endpoints the endpoints for logins, API tokens, application secrets and the audit log
+ * @param rotation the rotation of the cluster secret, which protects these data
  */
-record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
+record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints, SecretRotation rotation) {
     /** An engine that lags more may lack an old revocation. A client can provoke such a lag with a lock. */
     private static final Duration MAX_LAG = Duration.ofSeconds(5);
 
@@ -66,13 +66,10 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
         SecretStore secrets =
                 new SecretStore(metadata.secrets(), trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
         AuditLog audit = new AuditLog(metadata.audit(), trust.sealer(Purpose.AUDIT_LOG));
-        closer.register(
-                        "secret rotation",
-                        new SecretRotation(
-                                trust.fingerprint(),
-                                node.settings().store(),
-                                new RotationAdapter(node, secrets, audit, monitor)))
-                .start(trust.secrets().size() > 1);
+        SecretRotation rotation = closer.register(
+                "secret rotation",
+                new SecretRotation(config.nodeName(), trust, new RotationCluster(node, secrets, audit, monitor)));
+        rotation.start();
         AccessControl accessControl = new AccessControl(
                 LocalToken.create(layout.apiToken(), config.ports().admin()),
                 tokens,
@@ -97,7 +94,8 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                         new LoginEndpoints(accessControl, nodes),
                         new TokenEndpoints(tokens),
                         new SecretEndpoints(secrets, address -> mayReadSecrets(config, clients, address)),
-                        new AuditEndpoints(audit)));
+                        new AuditEndpoints(audit)),
+                rotation);
     }
 
     /** Returns whether a client at {@code address} may read application secrets without a login. */
@@ -113,43 +111,5 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
         return cluster.role().leader().isEmpty() && cluster.history().lag().compareTo(MAX_LAG) < 0
                 ? Freshness.LOCAL
                 : Freshness.CONFIRMED;
-    }
-
-    private record RotationAdapter(ManagementApi.Node node, SecretStore secrets, AuditLog audit, ClusterMonitor monitor)
-            implements SecretRotation.Cluster {
-        @Override
-        public boolean isLeader() {
-            return node.service().status().writable();
-        }
-
-        @Override
-        public List<String> peerFingerprints() {
-            return node.members().stream()
-                    .filter(member ->
-                            !member.id().equals(node.service().member().id()))
-                    .flatMap(member -> node.peers()
-                            .fetchReport(member.clusterAddress())
-                            .thenApply(report -> Stream.ofNullable(report.secretFingerprint()))
-                            .exceptionally(unreachable -> Stream.empty())
-                            .toCompletableFuture()
-                            .join())
-                    .toList();
-        }
-
-        @Override
-        public void reencrypt() {
-            secrets.reencrypt();
-            audit.reencryptHead();
-        }
-
-        @Override
-        public void announce() {
-            monitor.recordEvent(
-                    "settings",
-                    "info",
-                    null,
-                    "Secrets are encrypted with the current CLUSTER_SECRET",
-                    "All reachable nodes use it, so CLUSTER_SECRET_PREVIOUS can be removed.");
-        }
     }
 }

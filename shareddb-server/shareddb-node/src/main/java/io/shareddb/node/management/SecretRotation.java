@@ -1,8 +1,13 @@
 package io.shareddb.node.management;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.shareddb.cluster.member.StateStore;
+import io.shareddb.cluster.secret.RotationView;
+import io.shareddb.cluster.secret.SecretState;
+import io.shareddb.cluster.secret.SecretState.Stage;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.node.tls.NodeTrust;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -12,92 +17,148 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes a change of {@code CLUSTER_SECRET}. When all reachable members use the same secret, the leader encrypts the
- * stored data with it and publishes an event. Thread-safe.
- *
- * <p>A rotation first adds the new secret to every node, and then makes it the current one. After either step, all
- * nodes have two secrets and agree on the current one. To tell the steps apart, each node stores the fingerprint of the
- * secret that was last in effect.
+ * Reloads the files of the cluster secret, and takes this node through the stages of a rotation. {@link RotationView}
+ * makes the decisions. Thread-safe.
  */
-final class SecretRotation implements AutoCloseable {
+public final class SecretRotation implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SecretRotation.class);
-    private static final String DOCUMENT_NAME = "secret-fingerprint";
-    private static final int POLL_SECONDS = 5;
+    private static final int POLL_SECONDS = 2;
 
-    /**
-     * The number of polls after which a follower assumes that a leader has published the event, so that the follower
-     * does not repeat the event if it becomes the leader.
-     */
-    private static final int FOLLOWER_POLLS = 12;
+    /** A write that began with the previous secret may commit after the first pass, so further passes follow. */
+    private static final int REQUIRED_PASSES = 3;
 
-    private final String fingerprint;
-    private final String document;
-    private final StateStore store;
+    private final String nodeName;
+    private final NodeTrust trust;
     private final Cluster cluster;
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("secret-rotation"));
-
-    private long agreedPolls; // The number of consecutive polls with agreement. Confined to the polling thread.
+    private volatile Optional<String> fileProblem = Optional.empty();
+    private volatile Optional<String> obstacle = Optional.empty();
+    private volatile int passes; // The consecutive re-encryptions. Only the polling thread writes this field.
+    private Optional<String> lastFileProblem = Optional.empty(); // Confined to the polling thread.
 
     /** The cluster operations that a rotation needs. All methods may block. */
     interface Cluster {
+        /** Asks all other members for their secrets. Returns empty while this node does not know the members. */
+        Optional<RotationView> view(SecretState own);
+
         boolean isLeader();
 
-        /** Returns the fingerprints of the current secrets of all peers that respond. */
-        List<String> peerFingerprints();
-
-        /** Re-encrypts all stored data with this node's current secret. */
+        /** Encrypts all stored data with the secret in use. Throws if the cluster has no leader. */
         void reencrypt();
 
-        /** Notifies administrators that the previous secret is no longer needed. */
-        void announce();
+        /** Records an event for administrators. */
+        void announce(String text, String detail);
     }
 
-    SecretRotation(String fingerprint, StateStore store, Cluster cluster) {
-        this.fingerprint = fingerprint;
-        this.document = JsonNodeFactory.instance
-                .objectNode()
-                .put("fingerprint", fingerprint)
-                .toString();
-        this.store = store;
+    SecretRotation(String nodeName, NodeTrust trust, Cluster cluster) {
+        this.nodeName = nodeName;
+        this.trust = trust;
         this.cluster = cluster;
     }
 
-    /**
-     * Polls in the background if the node has two secrets. The current secret is recorded as being in effect if it is
-     * the only secret, or if no fingerprint is stored yet.
-     */
-    void start(boolean hasTwoSecrets) {
-        if (hasTwoSecrets ? store.read(DOCUMENT_NAME).isEmpty() : !isInEffect()) {
-            store.write(DOCUMENT_NAME, document);
-        }
-        if (hasTwoSecrets) {
-            var _ = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
-        }
+    void start() {
+        var _ = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
-    private boolean isInEffect() {
-        return store.read(DOCUMENT_NAME).equals(Optional.of(document));
-    }
-
-    /** Runs one step. A node with the old secret may still write, so the leader repeats the encryption. */
+    /** Runs one step. Calls must not overlap. */
     void poll() {
         try {
-            boolean agreed = cluster.peerFingerprints().stream().allMatch(fingerprint::equals);
-            agreedPolls = agreed ? agreedPolls + 1 : 0;
-            boolean isLeader = cluster.isLeader();
-            if (agreed && isLeader) {
-                cluster.reencrypt();
-            }
-            if (agreed && (isLeader || agreedPolls >= FOLLOWER_POLLS) && !isInEffect()) {
-                store.write(DOCUMENT_NAME, document);
-                if (isLeader) {
-                    cluster.announce();
-                }
+            reload();
+            SecretState own = trust.state();
+            if (own.stage() != Stage.SINGLE && own.stage() != Stage.COMPLETE) {
+                cluster.view(own).ifPresent(this::advance);
             }
         } catch (RuntimeException e) { // For example, the leader has changed.
-            log.info("cannot re-encrypt the stored secrets; will retry: {}", e.getMessage());
+            log.debug("{} will retry a step of the secret's rotation", nodeName, e);
+            obstacle = Optional.of(FailureText.of(e));
+            passes = 0;
         }
+    }
+
+    private void reload() {
+        SecretState before = trust.state();
+        Optional<String> problem = Optional.empty();
+        try {
+            trust.reload();
+        } catch (IOException e) {
+            problem = Optional.of(nodeName + " cannot load its changed CLUSTER_SECRET: " + FailureText.of(e));
+        }
+        // A file that is being written may be unusable for one poll.
+        Optional<String> lasting = problem.equals(lastFileProblem) ? problem : Optional.empty();
+        if (!lasting.equals(fileProblem)) {
+            lasting.ifPresent(text -> log.warn("{}. See docs/how-to/secure.md.", text));
+        }
+        fileProblem = lasting;
+        lastFileProblem = problem;
+        if (!trust.state().withEngine(before.engine()).equals(before)) {
+            log.info("{} loaded its cluster secrets: stage={}", nodeName, trust.state().stage());
+            obstacle = Optional.empty();
+            passes = 0;
+        }
+    }
+
+    private void advance(RotationView view) {
+        obstacle = view.obstacle();
+        if (view.mayReencrypt()) {
+            reencrypt(view.own().stage());
+        } else {
+            passes = 0;
+        }
+        Stage next = view.nextStage(passes >= REQUIRED_PASSES);
+        if (next == view.own().stage()) {
+            return;
+        }
+        trust.enter(next);
+        passes = 0;
+        log.info("{} continues the rotation of the cluster secret: stage={}", nodeName, next);
+        if (next == Stage.COMPLETE && cluster.isLeader()) {
+            cluster.announce(
+                    "No node accepts the previous CLUSTER_SECRET any more",
+                    "All " + view.reachable().size() + " members have confirmed it. Remove CLUSTER_SECRET_PREVIOUS.");
+        }
+    }
+
+    /** Repeats the encryption, because a member that is unreachable may still write with the previous secret. */
+    private void reencrypt(Stage stage) {
+        boolean isLeader = cluster.isLeader();
+        if (stage == Stage.SPARE && passes >= REQUIRED_PASSES && !isLeader) {
+            return; // This stage can last indefinitely.
+        }
+        cluster.reencrypt();
+        int completed = passes + 1;
+        passes = completed;
+        if (completed == REQUIRED_PASSES && stage == Stage.SWITCHED && isLeader) {
+            cluster.announce(
+                    "Secrets are encrypted with the current CLUSTER_SECRET",
+                    "All reachable nodes use it, so CLUSTER_SECRET_PREVIOUS can be removed.");
+        }
+    }
+
+    /**
+     * Says why another secret than {@code CLUSTER_SECRET} may still work, or returns an empty string. Does not block.
+     * The cluster's health merges equal texts of several nodes.
+     */
+    public String warning() {
+        SecretState own = trust.state();
+        List<String> warnings = new ArrayList<>();
+        fileProblem.ifPresent(warnings::add);
+        switch (own.stage()) {
+            case SINGLE, COMPLETE -> {}
+            case SPARE ->
+                warnings.add(nodeName + " also accepts CLUSTER_SECRET_PREVIOUS"
+                        + (passes >= REQUIRED_PASSES ? ", which no stored data needs" : ""));
+            case INTRODUCED, SWITCHED, RETIRED -> {
+                warnings.add("the previous CLUSTER_SECRET may still work");
+                obstacle.ifPresent(warnings::add);
+            }
+        }
+        if (own.engineDiffers()) {
+            warnings.add("the engine of " + nodeName + " needs a restart to "
+                    + (own.engine().containsAll(own.operatorSecrets()) ? "forget the previous" : "load the new")
+                    + " secret");
+        }
+        return String.join("; ", warnings);
     }
 
     @Override
