@@ -3,6 +3,7 @@ package io.shareddb.cluster.peer;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.secret.SecretState;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param status the node's status
  * @param log the latest membership that the node knows to be committed, or null before its log has started
  * @param members the members' addresses as known to the node
- * @param secretFingerprint the fingerprint of the node's current {@code CLUSTER_SECRET}, or null if unknown
+ * @param secretFingerprint the fingerprint of the cluster secret that the node uses, or null if unknown
+ * @param secrets all cluster secrets of the node, or null if the node is too old to report them
  * @param monitorVersion a number that changes whenever the node has news for the cluster monitors of its peers, or null
  *     if the node is too old to report it
  * @param promotion the promotion of replicas that took the node into its current cluster, or null
@@ -40,6 +42,7 @@ public record PeerReport(
         @Nullable Members log,
         List<Member> members,
         @Nullable String secretFingerprint,
+        @Nullable SecretState secrets,
         @Nullable Long monitorVersion,
         @Nullable RecoveryPlan promotion) {
 
@@ -83,6 +86,7 @@ public record PeerReport(
                 log,
                 members,
                 secretFingerprint,
+                secrets,
                 monitorVersion,
                 promotion);
     }

@@ -203,6 +203,7 @@ final class SimulatedNodes {
                     List.of(),
                     null,
                     null,
+                    null,
                     null));
         }
 

@@ -159,6 +159,7 @@ class MembershipManagerTest {
                 List.of(),
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -481,6 +482,7 @@ class MembershipManagerTest {
                 status(NodeState.LEADING),
                 log.members,
                 List.of(),
+                null,
                 null,
                 null,
                 null);

@@ -104,6 +104,7 @@ class PeerStatusPollerTest {
                 members,
                 null,
                 null,
+                null,
                 null);
     }
 

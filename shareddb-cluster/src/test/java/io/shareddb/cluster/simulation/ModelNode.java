@@ -247,6 +247,7 @@ final class ModelNode {
                 operator.directory.members(),
                 null,
                 null,
+                null,
                 null);
     }
 

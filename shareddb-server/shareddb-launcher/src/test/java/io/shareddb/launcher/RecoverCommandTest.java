@@ -167,6 +167,7 @@ class RecoverCommandTest {
                 membership.members(),
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -148,6 +148,7 @@ class ManagementServerTest {
                     null,
                     List.of(),
                     null,
+                    null,
                     peer.reportVersion(),
                     null);
         }

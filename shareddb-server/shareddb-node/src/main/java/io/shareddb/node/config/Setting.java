@@ -147,8 +147,12 @@ public enum Setting {
             "",
             "A long random text that proves membership, the same on all nodes. It is required with PEERS or"
                     + " DISCOVERY. A single node generates it in DATA_DIR/cluster.secret."),
-    CLUSTER_SECRET_FILE(Group.SECURITY, "", "A file that contains CLUSTER_SECRET."),
-    CLUSTER_SECRET_PREVIOUS(Group.SECURITY, "", "A second secret that nodes accept while you rotate CLUSTER_SECRET."),
+    CLUSTER_SECRET_FILE(Group.SECURITY, "", "A file that contains CLUSTER_SECRET. The node reloads it."),
+    CLUSTER_SECRET_PREVIOUS(
+            Group.SECURITY,
+            "",
+            "The secret that CLUSTER_SECRET replaces. Nodes accept it until all of them have the new one. By"
+                    + " default, it is in the file of CLUSTER_SECRET with the suffix .previous, if that exists."),
     CLUSTER_SECRET_PREVIOUS_FILE(Group.SECURITY, "", "A file that contains CLUSTER_SECRET_PREVIOUS."),
     CLUSTER_TLS(
             Group.SECURITY,

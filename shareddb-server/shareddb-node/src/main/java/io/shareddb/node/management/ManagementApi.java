@@ -75,11 +75,18 @@ import javax.net.ssl.SSLContext;
  *
  * @param server the HTTP server, which is already listening
  * @param monitor the cluster monitor, which the node must start
+ * @param secretRotation reports whether a previous cluster secret may still work
  * @param audit records changes in the audit log
  * @param backups the backups, whose archiving the node must stop before its log
  * @param engineSettings the engine settings, to which the node must attach its engine
  */
-public record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit, BackupFeature backups, EngineSettings engineSettings) {
+public record ManagementApi(
+        ManagementServer server,
+        ClusterMonitor monitor,
+        SecretRotation secretRotation,
+        AuditWriter audit,
+        BackupFeature backups,
+        EngineSettings engineSettings) {
 
     /**
      * The parts of a node on which the API depends.
@@ -242,6 +249,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         return new ManagementApi(
                 closer.register("management API", server),
                 cluster.monitor(),
+                access.rotation(),
                 audit,
                 backups,
                 engineSettings);

@@ -24,6 +24,7 @@ import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.cluster.repair.RestartRequiredException;
+import io.shareddb.cluster.secret.SecretState;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
@@ -112,7 +113,6 @@ public final class NodeRuntime implements AutoCloseable {
     private final FileStateStore store;
     private final CertificateWatcher certificates;
     private final NodeTrust trust;
-    private final String secretFingerprint;
     // Members of a cluster that is adding this node.
     private final Set<PeerAddress> announcedPeers = ConcurrentHashMap.newKeySet();
     private final Discovery discovery;
@@ -158,10 +158,9 @@ public final class NodeRuntime implements AutoCloseable {
                     config,
                     local,
                     ReplicaPromotion.resolveKind(store, config.cluster().kind()));
-            trust = NodeTrust.of(config);
+            trust = NodeTrust.open(config, store);
             trust.watch(config, certificates);
             BackupAuthority.watch(config, certificates);
-            secretFingerprint = trust.fingerprint();
             Optional<FluxInstances> fluxNodes = Peers.fluxNodes(config.cluster(), closer);
             Discovery listedPeers = Peers.discovery(config.cluster(), fluxNodes);
             discovery = () -> {
@@ -354,7 +353,7 @@ public final class NodeRuntime implements AutoCloseable {
                 access.leaderOnly(),
                 access.replicaSetName(),
                 this::allowsRemoteClients,
-                trust.peerKeys());
+                trust::peerKeys);
         return WireProtocol.find(config.engineProvider().name()).create(proxyConfig, logins, view);
     }
 
@@ -429,7 +428,8 @@ public final class NodeRuntime implements AutoCloseable {
             }
             Optional<EngineProcess> engine = isWitness()
                     ? Optional.empty()
-                    : Optional.of(engineFactory.create(membership, local, trust.peerKeys(), member::setWaitReason));
+                    : Optional.of(
+                            engineFactory.create(membership, local, trust::peerKeysForEngine, member::setWaitReason));
             engine.ifPresent(created -> attachSettings(created, membership));
             MemberContext context = new MemberContext(
                     config,
@@ -546,7 +546,10 @@ public final class NodeRuntime implements AutoCloseable {
             if (certificates.hasExpired(CertificateUse.NODE)) {
                 current = current.withCondition(Condition.CERTIFICATE_EXPIRED, "");
             }
-            return engineSettings.addTo(addLoginProblem(current)).withWarning(certificates.warning());
+            return engineSettings
+                    .addTo(addLoginProblem(current))
+                    .withWarning(certificates.warning())
+                    .withWarning(management.secretRotation().warning());
         }
         Throwable cause = failure.getNow(null);
         String reason = cause == null ? inactiveReason : String.valueOf(cause.getMessage());
@@ -560,6 +563,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private PeerReport report() {
+        SecretState secrets = trust.state();
         return new PeerReport(
                 config.cluster().name(),
                 config.cluster().size(),
@@ -575,7 +579,8 @@ public final class NodeRuntime implements AutoCloseable {
                         .flatMap(joined -> joined.membershipManager().members())
                         .orElse(null),
                 member.members(),
-                secretFingerprint,
+                secrets.inUse(),
+                secrets,
                 management.monitor().reportVersion(),
                 promoter.completed().orElse(null));
     }
