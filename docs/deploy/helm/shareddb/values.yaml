@@ -29,7 +29,8 @@ auth:
   database: ""
   # The chart generates the password if this value is empty. Only the first installation reads it.
   password: ""
-  # A Secret with the keys "password" and "cluster-secret", in place of the generated one.
+  # A Secret with the keys "password" and "cluster-secret", in place of the generated one. To rotate the cluster
+  # secret, move it to the key "cluster-secret.previous" and store a new one.
   # With Argo CD or "helm template", set this value and tls.existingSecret. Otherwise, the second sync is refused.
   existingSecret: ""
 
