@@ -251,6 +251,27 @@ class ClusterServerTest {
         assertThat(errors).isEmpty();
     }
 
+    @Test
+    void openConnectionEndsWhenThePeersSecretIsDropped() {
+        NodeTls own = tls("node1", "geheim").orElseThrow();
+        InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (ClusterServer rotating = new ClusterServer(anyPort, Optional.empty(), "node1", Optional.of(own), service)) {
+            PeerAddress peer = new PeerAddress("127.0.0.1", rotating.address().getPort());
+            CompletableFuture<Boolean> opened = new CompletableFuture<>();
+            CompletionStage<Void> watch = client.watchReports(peer, _ -> {
+                opened.complete(true);
+                return true;
+            });
+            assertThat(opened).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(client.fetchReport(peer)).succeedsWithin(Duration.ofSeconds(20));
+
+            own.useSecrets("another".getBytes(StandardCharsets.UTF_8), Optional.empty(), false);
+
+            assertThat(watch.handle((_, _) -> true)).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(client.fetchReport(peer)).failsWithin(Duration.ofSeconds(20));
+        }
+    }
+
     /** A node sends this query to its peers when a client connects while the cluster is starting. */
     @Test
     void synchronousOperationFailureReachesCaller() {

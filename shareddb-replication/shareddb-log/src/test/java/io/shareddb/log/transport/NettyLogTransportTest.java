@@ -191,6 +191,46 @@ class NettyLogTransportTest {
     }
 
     @Test
+    void nodeThatProvesBothSecretsReachesPeersWithEitherOne() throws Exception {
+        NodeTls tls = NodeTls.ofSecret("a", bytes("old"), Optional.empty());
+        tls.useSecrets(bytes("new"), Optional.of(bytes("old")), true);
+        Node rotating = start("a", "test", Optional.of(tls));
+
+        for (Node peer : List.of(start("b", "test", "old"), start("c", "test", "new"))) {
+            rotating.send(peer.id(), "out");
+            assertThat(peer.next()).isEqualTo("a: out");
+            peer.send(rotating.id(), "in");
+            assertThat(rotating.next()).isEqualTo(peer.id() + ": in");
+        }
+    }
+
+    @Test
+    void droppingASecretDisconnectsOnlyThePeersThatNeverProvedTheNewOne() throws Exception {
+        NodeTls own = NodeTls.ofSecret("a", bytes("old"), Optional.empty());
+        NodeTls peers = NodeTls.ofSecret("b", bytes("old"), Optional.empty());
+        Node node = start("a", "test", Optional.of(own));
+        Node rotated = start("b", "test", Optional.of(peers));
+        Node stale = start("c", "test", "old");
+        for (Node peer : List.of(rotated, stale)) {
+            peer.send(node.id(), "before");
+            assertThat(node.next()).endsWith("before");
+        }
+        own.useSecrets(bytes("new"), Optional.of(bytes("old")), true);
+        peers.useSecrets(bytes("new"), Optional.of(bytes("old")), true);
+        node.send(rotated.id(), "a new connection");
+        assertThat(rotated.next()).isEqualTo("a: a new connection");
+        peers.useSecrets(bytes("unrelated"), Optional.of(bytes("new")), false); // The peer could not connect again.
+
+        own.useSecrets(bytes("new"), Optional.empty(), false);
+
+        while (node.isConnected(stale.id())) {
+            TimeUnit.MILLISECONDS.sleep(10); // Polls until the timeout of the class.
+        }
+        rotated.send(node.id(), "after");
+        assertThat(node.next()).isEqualTo("b: after");
+    }
+
+    @Test
     void nodeWithoutTlsIsRejected() throws Exception {
         Node a = start("a", "test", "secret");
         Node plain = start("b", "test", Optional.<NodeTls>empty());
