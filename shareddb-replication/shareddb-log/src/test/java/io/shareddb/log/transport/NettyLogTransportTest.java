@@ -224,7 +224,7 @@ class NettyLogTransportTest {
         own.useSecrets(bytes("new"), Optional.empty(), false);
 
         while (node.isConnected(stale.id())) {
-            TimeUnit.MILLISECONDS.sleep(10); // Polls until the timeout of the class.
+            assertThat(node.received().poll(100, TimeUnit.MILLISECONDS)).isNull();
         }
         rotated.send(node.id(), "after");
         assertThat(node.next()).isEqualTo("b: after");
