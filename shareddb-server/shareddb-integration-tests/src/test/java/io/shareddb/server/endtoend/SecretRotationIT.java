@@ -127,6 +127,7 @@ class SecretRotationIT {
 
         stopWriters();
         assertThat(cluster.leader().enginePid()).isEqualTo(leaderEngine);
+        cluster.awaitHealthy();
         cluster.switchover(); // New connections need the new secret.
         absent.execute("INSERT INTO shop.orders VALUES (0)");
         cluster.assertEnginesEqual();
@@ -170,7 +171,8 @@ class SecretRotationIT {
         for (TestNode node : cluster.nodes()) {
             node.stop();
             node.start();
-            cluster.awaitHealthy();
+            cluster.awaitReady();
+            awaitHealth(cluster, "3 of 3 nodes healthy");
         }
     }
 
@@ -182,11 +184,11 @@ class SecretRotationIT {
     }
 
     private static void awaitCompletion(TestCluster cluster) throws IOException {
-        cluster.awaitHealthy();
+        cluster.awaitReady();
         Poll.until(
                 () -> "the rotation ends" + cluster.describe(),
                 TIMEOUT,
-                () -> !health(cluster).contains("SECRET")
+                () -> health(cluster).matches("3 of 3 nodes healthy(?!.*(SECRET|secret)).*")
                         && get(cluster.leader(), "/v1/events").contains("No node accepts the previous"));
         assertStoredDataOpens(cluster);
     }
