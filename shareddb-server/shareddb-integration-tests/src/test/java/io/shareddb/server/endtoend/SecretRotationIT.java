@@ -74,7 +74,7 @@ class SecretRotationIT {
     @Tag(Tags.MONGODB)
     void mongoRotatesWithRestartsOfItsEngines() throws Exception {
         try (TestCluster cluster = start("mongodb");
-                MongoClient client = Mongo.connect(cluster)) {
+                MongoClient client = Mongo.connect(cluster.follower(), "&retryWrites=false")) {
             MongoCollection<Document> orders = client.getDatabase("shop").getCollection("orders");
             String oldKeyFile = Files.readString(cluster.node(0).directory().resolve("engine.key"));
             writers.add(threads.submit(() -> insertDocuments(orders)));
@@ -167,13 +167,9 @@ class SecretRotationIT {
         Files.writeString(secret, NEW_SECRET);
     }
 
-    private static void restartEngines(TestCluster cluster) throws IOException {
-        for (TestNode node : cluster.nodes()) {
-            node.stop();
-            node.start();
-            cluster.awaitReady();
-            awaitHealth(cluster, "3 of 3 nodes healthy");
-        }
+    private static void restartEngines(TestCluster cluster) throws Exception {
+        Launcher.Outcome outcome = Launcher.run(cluster.leader(), "cluster", "restart");
+        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
     }
 
     private static void awaitHealth(TestCluster cluster, String remark) {
