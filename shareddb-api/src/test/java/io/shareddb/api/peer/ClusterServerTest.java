@@ -109,7 +109,8 @@ class ClusterServerTest {
                     null,
                     null);
             return new PeerReport(
-                    "shop", 3, member, membership, true, null, null, status, log, List.of(member), null, null, null, null);
+                    "shop", 3, member, membership, true, null, null, status, log, List.of(member), null, null, null,
+                    null);
         }
 
         @Override
@@ -255,7 +256,8 @@ class ClusterServerTest {
     void openConnectionEndsWhenThePeersSecretIsDropped() {
         NodeTls own = tls("node1", "geheim").orElseThrow();
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClusterServer rotating = new ClusterServer(anyPort, Optional.empty(), "node1", Optional.of(own), service)) {
+        try (ClusterServer rotating =
+                new ClusterServer(anyPort, Optional.empty(), "node1", Optional.of(own), service)) {
             PeerAddress peer = new PeerAddress("127.0.0.1", rotating.address().getPort());
             CompletableFuture<Boolean> opened = new CompletableFuture<>();
             CompletionStage<Void> watch = client.watchReports(peer, _ -> {

@@ -66,9 +66,9 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints, SecretR
         SecretStore secrets =
                 new SecretStore(metadata.secrets(), trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
         AuditLog audit = new AuditLog(metadata.audit(), trust.sealer(Purpose.AUDIT_LOG));
-        SecretRotation rotation = closer.register(
-                "secret rotation",
-                new SecretRotation(config.nodeName(), trust, new RotationCluster(node, secrets, audit, monitor)));
+        var cluster = new RotationCluster(node.service(), node::members, node.peers(), secrets, audit, monitor);
+        SecretRotation rotation =
+                closer.register("secret rotation", new SecretRotation(config.nodeName(), trust, cluster));
         rotation.start();
         AccessControl accessControl = new AccessControl(
                 LocalToken.create(layout.apiToken(), config.ports().admin()),

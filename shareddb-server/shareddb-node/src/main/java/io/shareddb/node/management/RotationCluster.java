@@ -1,9 +1,11 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.admin.audit.AuditLog;
+import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.secret.SecretStore;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.secret.RotationView;
 import io.shareddb.cluster.secret.SecretState;
@@ -13,14 +15,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Connects a rotation of the cluster secret to the node's peers and stored data. Thread-safe. */
-record RotationCluster(ManagementApi.Node node, SecretStore secrets, AuditLog audit, ClusterMonitor monitor)
+record RotationCluster(
+        ManagementService service,
+        Supplier<List<Member>> currentMembers,
+        PeerClient peerClient,
+        SecretStore secrets,
+        AuditLog audit,
+        ClusterMonitor monitor)
         implements SecretRotation.Cluster {
     @Override
     public Optional<RotationView> view(SecretState own) {
-        Member self = node.service().member();
-        List<Member> members = node.members();
+        Member self = service.member();
+        List<Member> members = currentMembers.get();
         if (members.stream().noneMatch(member -> member.id().equals(self.id()))) {
             return Optional.empty();
         }
@@ -45,7 +54,7 @@ record RotationCluster(ManagementApi.Node node, SecretStore secrets, AuditLog au
 
     /** Treats a member as unreachable if another node responds at its address. */
     private CompletableFuture<Optional<SecretState>> ask(Member peer) {
-        return node.peers()
+        return peerClient
                 .fetchReport(peer.clusterAddress())
                 .thenApply(report -> state(report).filter(_ -> report.member().id().equals(peer.id())))
                 .exceptionally(_ -> Optional.empty())
@@ -61,7 +70,7 @@ record RotationCluster(ManagementApi.Node node, SecretStore secrets, AuditLog au
 
     @Override
     public boolean isLeader() {
-        return node.service().status().writable();
+        return service.status().writable();
     }
 
     @Override
@@ -74,7 +83,7 @@ record RotationCluster(ManagementApi.Node node, SecretStore secrets, AuditLog au
 
     /** Without a leader, the stores read this node's data, which may lack a value with the previous secret. */
     private void requireLeader() {
-        if (node.leaderId().isEmpty()) {
+        if (service.status().leader() == null) {
             throw new IllegalStateException("the stored secrets cannot be encrypted again without a leader");
         }
     }

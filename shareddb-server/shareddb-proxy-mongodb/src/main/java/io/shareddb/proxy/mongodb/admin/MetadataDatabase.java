@@ -103,7 +103,8 @@ final class MetadataDatabase implements AutoCloseable {
     List<Document> read(
             String name, Freshness freshness, Function<MongoCollection<Document>, FindIterable<Document>> query) {
         try {
-            MongoDatabase source = freshness == Freshness.CONFIRMED ? primary() : localDatabase(node.engine(), DATABASE);
+            MongoDatabase source =
+                    freshness == Freshness.CONFIRMED ? primary() : localDatabase(node.engine(), DATABASE);
             return query.apply(source.getCollection(PREFIX + name)).into(new ArrayList<>());
         } catch (MongoException | EngineException | IllegalStateException e) {
             throw new ProblemException(Problem.unavailable("cannot read the cluster's metadata: " + e.getMessage()));
