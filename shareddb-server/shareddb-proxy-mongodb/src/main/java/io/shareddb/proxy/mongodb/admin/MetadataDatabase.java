@@ -72,7 +72,7 @@ final class MetadataDatabase implements AutoCloseable {
         MongoCredential wanted = node.keyFile().credential();
         if (!closed && !wanted.equals(credential)) {
             // The operations in progress may still use the former client.
-            CompletableFuture.delayedExecutor(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            CompletableFuture.delayedExecutor(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
                     .execute(client::close);
             credential = wanted;
             client = LoopbackClient.open(proxyPort, wanted);
