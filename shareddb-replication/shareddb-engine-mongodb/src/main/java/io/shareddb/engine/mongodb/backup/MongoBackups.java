@@ -57,6 +57,16 @@ public record MongoBackups(ManagedMongo engine, ReadableHistory history) impleme
     /** The caller checks that the position is in the history, and so detects a rollback. */
     @Override
     public Dump dump(Destination destination, TaskContext task, DoubleConsumer progress) throws IOException {
+        engine.settings().suspend(HISTORY_WINDOW);
+        try {
+            return dumpWithLongHistory(destination, task, progress);
+        } finally {
+            engine.settings().resume(HISTORY_WINDOW);
+        }
+    }
+
+    private Dump dumpWithLongHistory(Destination destination, TaskContext task, DoubleConsumer progress)
+            throws IOException {
         Mongod server = engine.server();
         // The parameter does not outlive a killed operator, because the next operator restarts the engine.
         BsonValue window = server.admin(
@@ -177,7 +187,7 @@ public record MongoBackups(ManagedMongo engine, ReadableHistory history) impleme
     @Override
     public ScratchProgram scratchProgram(EngineKind kind) {
         // A replayed write can need as much cache as it had in the live engine.
-        int preferred = Math.max(Mongod.DEFAULT_CACHE_MEGABYTES, engine.home().cacheMegabytes());
+        int preferred = Math.max(Mongod.DEFAULT_CACHE_MEGABYTES, engine.cacheMegabytes());
         return new ScratchProgram(
                 new MemoryBudget.Demand(320, Mongod.MIN_CACHE_MEGABYTES, preferred),
                 (parent, megabytes) ->

@@ -10,6 +10,7 @@ import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.ConnectionProbe;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.ServerOption;
@@ -19,7 +20,11 @@ import io.shareddb.engine.mongodb.process.DataOptions;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
+import io.shareddb.engine.mongodb.settings.MongoConfigurator;
+import io.shareddb.engine.mongodb.settings.StartOptions;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.engine.settings.EngineConfigurator;
+import io.shareddb.engine.settings.StartValues;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.NodeId;
@@ -34,8 +39,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.bson.Document;
 import org.jspecify.annotations.Nullable;
@@ -64,12 +72,17 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
                     + "|logpath|syslog|pidfilepath|quiet|nounixsocket|wiredtigercachesize.*|storageengine"
                     + "|directoryperdb|wiredtigerdirectoryforindexes|networkmessagecompressors");
 
+    private static final Pattern UNKNOWN_PARAMETER = Pattern.compile("Unknown --setParameter '(\\w+)'");
+
     private final EngineInstallation.Resources resources;
     private final List<String> configuredOptions;
     private final Mongod.Home home;
     private final Path sockets;
     private final LastGoodOptions lastGoodOptions;
     private final FeatureVersion featureVersion;
+    private final StartValues startValues;
+    private final StartOptions startOptions;
+    private final MongoConfigurator settings;
     private volatile @Nullable Mongod server; // Written while holding this.
     private volatile @Nullable FileIdentity lockFile;
     private boolean closed; // Guarded by this.
@@ -84,6 +97,9 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         this.sockets = SocketDirectory.choose(directory, MAX_SOCKET_NAME_BYTES);
         this.lastGoodOptions = new LastGoodOptions(directory, config.memoryMegabytes(), config.options());
         this.featureVersion = new FeatureVersion(home.data(), program.version());
+        this.startValues = new StartValues(directory);
+        this.startOptions = new StartOptions(home, configuredOptions);
+        this.settings = new MongoConfigurator(home, startOptions);
         EngineFiles.run("cannot create " + sockets, () -> SocketDirectory.create(sockets));
     }
 
@@ -100,6 +116,25 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
 
     public Mongod.Home home() {
         return home;
+    }
+
+    /** Returns the size of the cache that the cluster's settings or {@code ENGINE_MEMORY} give this engine. */
+    public int cacheMegabytes() {
+        return startOptions.cacheMegabytes(startOptions.admitted(startValues.wanted()));
+    }
+
+    public MongoConfigurator settings() {
+        return settings;
+    }
+
+    @Override
+    public Optional<EngineConfigurator> configurator() {
+        return Optional.of(settings);
+    }
+
+    @Override
+    public Optional<StartValues> startValues() {
+        return Optional.of(startValues);
     }
 
     /**
@@ -147,10 +182,11 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     public boolean start() throws InterruptedException {
         kill();
         Mongod.killOrphans(home.data());
+        settings.deleteLeftovers();
         boolean empty = isEmpty();
         EngineFiles.run("cannot read " + home.data(), featureVersion::check);
         try {
-            EngineFiles.call("cannot start the engine", this::launch).awaitReady();
+            startWithClusterValues();
         } catch (BrokenEngineException e) {
             throw lastGoodOptions.explain(e);
         }
@@ -160,12 +196,46 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         return empty;
     }
 
+    /** Reports damaged data only after a start without any of the cluster's values, because a reseed may follow. */
+    private void startWithClusterValues() throws InterruptedException {
+        AtomicBoolean hadValues = new AtomicBoolean();
+        try {
+            var _ = startValues.start(values -> {
+                hadValues.set(!values.isEmpty());
+                return startWith(startOptions.admitted(values));
+            });
+        } catch (BrokenEngineException e) {
+            if (!hadValues.get()) {
+                throw e;
+            }
+            var _ = startWith(Map.of());
+            log.warn("the engine started only without the cluster's settings: {}", e.getMessage());
+        }
+    }
+
+    /** Leaves out the parameters that this version lacks, so that an upgrade of the engine needs no preparation. */
+    private Mongod startWith(Map<String, String> values) throws InterruptedException {
+        Mongod launched = EngineFiles.call("cannot start the engine", () -> launch(values));
+        try {
+            launched.awaitReady();
+            return launched;
+        } catch (EngineException e) {
+            launched.kill();
+            Map<String, String> known = new TreeMap<>(values);
+            EngineLog.findLast(home.log(), UNKNOWN_PARAMETER).ifPresent(match -> known.remove(match.group(1)));
+            if (known.size() == values.size()) {
+                throw e;
+            }
+            return startWith(known);
+        }
+    }
+
     @Override
     public String startProgress() {
         return started().map(Mongod::startProgress).orElse("");
     }
 
-    private synchronized Mongod launch() throws IOException {
+    private synchronized Mongod launch(Map<String, String> values) throws IOException {
         if (closed) {
             throw new EngineException("the node is stopping");
         }
@@ -181,8 +251,9 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
             options.add("--proxyUnixSocketPrefix=" + sockets);
             options.add("--setParameter=clientSourceAuthenticationRestrictionMode=origin");
         }
-        options.addAll(configuredOptions);
-        Mongod launched = new Mongod(home, sockets, options);
+        options.addAll(startOptions.arguments(values));
+        Mongod launched = new Mongod(home.withCache(startOptions.cacheMegabytes(values)), sockets, options);
+        settings.onStart(launched, values);
         server = launched;
         Files.writeString(pidFile(), launched.process().pid() + "\n");
         return launched;
@@ -196,9 +267,9 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     private Path writeConfigFile() throws IOException {
         List<String> exempt = new ArrayList<>(List.of("127.0.0.1/32"));
         proxySocket().ifPresent(_ -> exempt.add(socket().toString()));
-        Document settings = new Document("net", new Document("maxIncomingConnectionsOverride", exempt))
+        Document config = new Document("net", new Document("maxIncomingConnectionsOverride", exempt))
                 .append("setParameter", new Document("maxSyncSourceLagSecs", MAX_SYNC_SOURCE_LAG_SECONDS));
-        return Files.writeString(home.directory().resolve("engine.conf"), settings.toJson());
+        return Files.writeString(home.directory().resolve("engine.conf"), config.toJson());
     }
 
     @Override

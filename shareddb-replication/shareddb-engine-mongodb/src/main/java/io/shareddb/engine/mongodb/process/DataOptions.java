@@ -25,6 +25,11 @@ public final class DataOptions {
         this.arguments = List.copyOf(arguments);
     }
 
+    /** Returns whether a temporary server needs the live server's value of a parameter, which sizes no memory. */
+    public static boolean definesData(String parameter) {
+        return INHERITED.matcher("--setParameter=" + parameter + "=").matches() && !parameter.contains("Memory");
+    }
+
     /** Returns the options for a temporary server. The files that a rebuild creates keep their compression. */
     List<String> inherited() {
         return arguments.stream().filter(INHERITED.asMatchPredicate()).toList();

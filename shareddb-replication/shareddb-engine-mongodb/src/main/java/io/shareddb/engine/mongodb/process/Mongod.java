@@ -61,6 +61,10 @@ public final class Mongod {
         public Path log() {
             return directory.resolve("engine.log");
         }
+
+        public Home withCache(int megabytes) {
+            return new Home(program, directory, port, keys, megabytes);
+        }
     }
 
     private final Home home;

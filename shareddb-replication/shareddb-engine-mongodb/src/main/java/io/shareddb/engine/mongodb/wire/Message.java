@@ -8,9 +8,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
+import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
+import org.bson.codecs.EncoderContext;
 import org.bson.io.BasicOutputBuffer;
 import org.bson.io.BsonOutput;
 
@@ -209,6 +211,12 @@ public final class Message {
     /** Returns a new cursor over the command or the reply. */
     public BsonCursor body() {
         return body.restart();
+    }
+
+    /** Returns a copy of this {@code OP_MSG} request with another body. */
+    public Message withBody(BsonDocument document) {
+        return withBody(out -> new BsonDocumentCodec()
+                .encode(new BsonBinaryWriter(out), document, EncoderContext.builder().build()));
     }
 
     /** Returns a copy of this {@code OP_MSG} request, whose body is the document that {@code writer} writes. */

@@ -15,11 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class CommandRules {
     private static final Set<String> ALLOWED_SET_COMMANDS =
             Set.of("replSetGetStatus", "replSetGetConfig", "replSetResizeOplog");
-    private static final Pattern ALLOWED_PARAMETERS =
-            Pattern.compile("setParameter|\\$.*|lsid|comment|maxTimeMS|api(Version|Strict|DeprecationErrors)"
-                    + "|logLevel|logComponentVerbosity|quiet|cursorTimeoutMillis|internalQuery.*"
-                    + "|transactionLifetimeLimitSeconds|maxTransactionLockRequestTimeoutMillis"
-                    + "|maxIndexBuildMemoryUsageMegabytes|allowDiskUseByDefault");
     private static final Set<String> DOCUMENT_WRITES =
             Set.of("insert", "update", "delete", "findAndModify", "findandmodify", "bulkWrite", "applyOps");
     private static final Pattern UNRESTORABLE_NAME =
@@ -90,6 +85,9 @@ public final class CommandRules {
         if (name.startsWith("replSet") && !ALLOWED_SET_COMMANDS.contains(name)) {
             return "the operators manage the replica set; use 'shareddb cluster'";
         }
+        if (SettingsCommand.changesSettings(command, request)) {
+            return SettingsCommand.findRefusal(command, request).orElse(null);
+        }
         return switch (name) {
             case "shutdown", "dropConnections" -> "the operators manage the engines and their connections";
             case "setDefaultRWConcern" -> checkDefaultConcern(request.body().find("defaultWriteConcern"));
@@ -98,7 +96,6 @@ public final class CommandRules {
                 name.equals("fsyncUnlock") || isSet(request.body().find("lock"))
                         ? "a locked primary stops the cluster; use 'shareddb backup'"
                         : null;
-            case "setParameter" -> checkParameters(request.body());
             default ->
                 WriteTargets.anyMatch(request, CommandRules::isReserved)
                         ? "the databases local and config are read-only, because they hold the cluster's state"
@@ -125,15 +122,6 @@ public final class CommandRules {
 
     private static boolean isSet(BsonCursor flag) {
         return flag.exists() && flag.number(1) != 0;
-    }
-
-    private static @Nullable String checkParameters(BsonCursor field) {
-        while (field.next()) {
-            if (!ALLOWED_PARAMETERS.matcher(field.name()).matches()) {
-                return "set " + field.name() + " in ENGINE_OPTIONS, so that it applies to every engine";
-            }
-        }
-        return null;
     }
 
     private static boolean isReserved(String namespace) {

@@ -63,6 +63,11 @@ public record ProxyError(int code, String codeName, String message, List<String>
         return unreachable(message, retryLabels(command, true));
     }
 
+    /** Returns the error for a change of settings that the leader may have stored. */
+    public static ProxyError unfinishedChange(String reason) {
+        return new ProxyError(262, "ExceededTimeLimit", reason + "; repeat the command", List.of());
+    }
+
     /**
      * Returns the error for a connection whose login the new primary does not accept. This code makes a driver replace
      * all its connections before it retries, which matters because the others have the same outdated login.

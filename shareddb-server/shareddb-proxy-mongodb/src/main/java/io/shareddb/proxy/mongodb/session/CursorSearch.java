@@ -2,9 +2,12 @@ package io.shareddb.proxy.mongodb.session;
 
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * keeps its cursors. Each engine receives the command at most once, so no batch is skipped. Event loop only.
  */
 final class CursorSearch {
+    /** The time in which a former leader compares its settings with the new leader's, and so ends its ban. */
+    static final Duration BAN_GRACE = Duration.ofSeconds(5);
+
     private static final int CURSOR_NOT_FOUND = 43;
 
     private final ProxyNode node;
@@ -39,6 +45,11 @@ final class CursorSearch {
                         ? body.find("code").number(0) == CURSOR_NOT_FOUND
                         : command.name().equals("killCursors")
                                 && body.find("cursorsNotFound").children().next());
+    }
+
+    /** Returns whether a follower may serve no reads. Its cursors are the only ones that it would serve otherwise. */
+    static boolean isBanned(RoleView role) {
+        return role.state() == NodeState.FOLLOWING && !role.readable();
     }
 
     /** Starts a search, whose result is {@code reply} unless an engine other than {@code asked} has the cursor. */
@@ -77,6 +88,11 @@ final class CursorSearch {
 
     /** Returns false once it is certain that {@code candidate} will not serve the cursor. */
     private boolean ask(Exchange exchange, NodeId candidate) {
+        if (exchange.phase() == Exchange.Phase.WAITING
+                && node.isSelf(candidate)
+                && isBanned(node.host().role())) {
+            return !exchange.hasWaited(BAN_GRACE);
+        }
         if (backend == null) {
             backend = connector.apply(candidate);
         }

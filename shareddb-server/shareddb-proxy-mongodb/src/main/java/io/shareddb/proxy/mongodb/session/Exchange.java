@@ -5,6 +5,7 @@ import io.shareddb.proxy.core.SwitchoverHold;
 import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.ProxyError;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
+import io.shareddb.proxy.mongodb.command.SettingsCommand;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,8 @@ final class Exchange {
         WAITING,
         SENDING,
         EXECUTING,
+        /** The engine has permitted a change of settings, which this node now stores. */
+        STORING,
         /** The client has received the beginning of a large reply. */
         RELAYING,
         DONE,
@@ -32,6 +35,7 @@ final class Exchange {
     private final long receivedNanos;
     private final SwitchoverHold hold = new SwitchoverHold();
     private @Nullable Message request;
+    private @Nullable SettingsCommand settings; // Set while the engine gets its probe instead of the request.
     private @Nullable Message reply;
     private ReplyStatus status = ReplyStatus.OK;
     private Phase phase = Phase.WAITING;
@@ -88,9 +92,29 @@ final class Exchange {
     }
 
     void startSending() {
+        startSending(null);
+    }
+
+    /** Starts an attempt that sends the probe of {@code change}, if there is one, instead of the request. */
+    void startSending(@Nullable SettingsCommand change) {
+        settings = change;
         phase = Phase.SENDING;
         sentNanos = System.nanoTime();
-        remainingBytes = request().length();
+        remainingBytes = outgoing().length();
+    }
+
+    private Message outgoing() {
+        return settings == null ? request() : settings.probe();
+    }
+
+    /** Returns the change of settings that this attempt has probed. */
+    @Nullable
+    SettingsCommand settings() {
+        return settings;
+    }
+
+    void startStoring() {
+        phase = Phase.STORING;
     }
 
     /** Sends the request and relays a large reply, as far as the links allow. Returns a small reply. */
@@ -117,7 +141,7 @@ final class Exchange {
     private void send(Link backend) {
         while (remainingBytes > 0 && backend.hasRoom()) {
             int count = Math.min(remainingBytes, CHUNK_BYTES);
-            backend.output().writeBytes(request().bytes(), request().length() - remainingBytes, count);
+            backend.output().writeBytes(outgoing().bytes(), outgoing().length() - remainingBytes, count);
             remainingBytes -= count;
         }
         if (remainingBytes == 0) {

@@ -14,10 +14,12 @@ import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.CommandRules;
 import io.shareddb.proxy.mongodb.command.ProxyError;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
+import io.shareddb.proxy.mongodb.command.SettingsCommand;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ final class Forwarder {
 
     /** How long unacknowledged writes may wait behind a slow command after their client has left. */
     private static final Duration UNACKNOWLEDGED_LINGER = Duration.ofHours(1);
+
+    private static final Duration SETTINGS_TIMEOUT = Duration.ofMinutes(1);
 
     private final ProxyNode node;
     private final Link client;
@@ -89,7 +93,7 @@ final class Forwarder {
     private static boolean isInFlight(Exchange exchange) {
         return switch (exchange.phase()) {
             case SENDING, EXECUTING, RELAYING -> true;
-            case WAITING, DONE, BROKEN -> false;
+            case WAITING, STORING, DONE, BROKEN -> false;
         };
     }
 
@@ -99,6 +103,10 @@ final class Forwarder {
         releaseUnusable(role);
         if (peer && (leader == null || !node.isSelf(leader) || (established && backend == null))) {
             giveUp(exchange, "this node has lost the primary");
+        } else if (cursorsOnly && CursorSearch.isBanned(role)) {
+            if (exchange.hasWaited(CursorSearch.BAN_GRACE)) {
+                giveUp(exchange, "this node serves no reads");
+            }
         } else if (leader == null || isHeld(exchange, role, leader)) {
             checkDeadline(exchange);
         } else if (backend != null) {
@@ -186,6 +194,14 @@ final class Forwarder {
                         .map(reason -> ProxyError.refusedForNow(command, reason))
                         .or(() -> CommandRules.checkRestrictions(command, exchange.request(), target.seesClient()))
                 : Optional.empty();
+        boolean changesSettings = isLocal()
+                && login.isLoggedIn()
+                && !login.isSystem()
+                && SettingsCommand.changesSettings(command, exchange.request());
+        if (changesSettings && refusal.isEmpty()) { // The client's node may have another version.
+            refusal = SettingsCommand.findRefusal(command, exchange.request())
+                    .map(reason -> ProxyError.refused(command.name(), reason));
+        }
         if (refusal.isPresent()) {
             refuse(exchange, refusal.get());
             return;
@@ -197,7 +213,7 @@ final class Forwarder {
             target.link().setLinger(UNACKNOWLEDGED_LINGER);
         }
         suspectSinceNanos = OptionalLong.empty();
-        exchange.startSending();
+        exchange.startSending(changesSettings ? new SettingsCommand(command, exchange.request()) : null);
     }
 
     private void refuse(Exchange exchange, ProxyError error) {
@@ -207,7 +223,10 @@ final class Forwarder {
 
     private void onReply(Exchange exchange, Message reply, Backend source) {
         ReplyStatus status = ReplyStatus.of(reply);
-        if (!peer && status.lostPrimary()) {
+        SettingsCommand settings = exchange.settings();
+        if (settings != null && settings.isPermittedBy(reply)) {
+            store(exchange, settings, reply);
+        } else if (!peer && status.lostPrimary()) {
             retry(exchange, status == ReplyStatus.NOT_PRIMARY);
         } else if (!peer && CursorSearch.lacksCursor(exchange.command(), reply) && exchange.restart()) {
             cursors.start(reply, source.target());
@@ -217,6 +236,18 @@ final class Forwarder {
         } else {
             exchange.complete(reply, status);
         }
+    }
+
+    private void store(Exchange exchange, SettingsCommand settings, Message probeReply) {
+        String author = login.user();
+        exchange.startStoring();
+        CompletionStage<Message> change =
+                node.engine().changeSettings(engine -> settings.execute(engine, probeReply, author));
+        pump.await(change, SETTINGS_TIMEOUT, result -> {
+            Message reply = result.orElseGet(() -> ProxyError.unfinishedChange("the change did not finish")
+                    .replyTo(exchange.command().envelope()));
+            exchange.complete(reply, ReplyStatus.of(reply));
+        });
     }
 
     /** A stalled or partitioned leader closes no connection, so the role decides when to stop waiting for it. */
@@ -319,7 +350,7 @@ final class Forwarder {
     boolean isWorking(Exchange exchange) {
         Command command = exchange.command();
         return isLocal()
-                && isInFlight(exchange)
+                && (isInFlight(exchange) || exchange.phase() == Exchange.Phase.STORING)
                 && exchange.phase() != Exchange.Phase.RELAYING
                 && !command.isHello()
                 && command.kind() != Command.Kind.GET_MORE;

@@ -155,7 +155,7 @@ public final class Session implements ManagedSession {
                     memory.releaseCommand();
                 }
             }
-            case WAITING, SENDING -> {}
+            case WAITING, SENDING, STORING -> {}
         }
         return exchange == null;
     }

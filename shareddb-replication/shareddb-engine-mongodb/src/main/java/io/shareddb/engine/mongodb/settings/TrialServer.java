@@ -1,0 +1,95 @@
+package io.shareddb.engine.mongodb.settings;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.ChildProcess;
+import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.EngineResources;
+import io.shareddb.engine.mongodb.process.KeyFile;
+import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.log.io.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * Starts an empty {@code mongod} for a moment, because the engine can neither check a value without taking it, nor
+ * report a parameter's default. Thread-safe; one server runs at a time.
+ */
+final class TrialServer {
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
+    private static final Pattern ERROR_MESSAGE = Pattern.compile("\"errmsg\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
+    /** The engine would otherwise allocate journal files of 100 MB. */
+    private static final List<String> OPTIONS =
+            List.of("--bind_ip=127.0.0.1", "--wiredTigerEngineConfigString=log=(file_max=1MB,prealloc=false)");
+
+    private final Mongod.Home live;
+    private final Path directory;
+
+    TrialServer(Mongod.Home live) {
+        this.live = live;
+        this.directory = live.directory().resolve("settings-trial");
+    }
+
+    /**
+     * Returns the parameters of a server that has started with {@code arguments}. Blocks.
+     *
+     * @throws IllegalArgumentException if the server does not start
+     */
+    synchronized Map<String, Parameter> read(List<String> arguments) {
+        try {
+            delete();
+            try {
+                return run(arguments);
+            } finally {
+                Folders.delete(directory);
+            }
+        } catch (IOException e) {
+            throw new EngineException("cannot run a temporary engine in " + directory + ": " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EngineException("interrupted while a temporary engine was starting", e);
+        }
+    }
+
+    private Map<String, Parameter> run(List<String> arguments) throws IOException, InterruptedException {
+        KeyFile keys = KeyFile.derive(List.of(UUID.randomUUID().toString()));
+        Mongod.Home home = new Mongod.Home(
+                live.program(), directory, EngineResources.freePort(), keys, Mongod.MIN_CACHE_MEGABYTES);
+        Files.createDirectory(directory, Folders.OWNER_ONLY);
+        Files.createDirectory(home.data());
+        List<String> options = new ArrayList<>(OPTIONS);
+        options.addAll(arguments);
+        Mongod server = new Mongod(home, directory, options);
+        try {
+            ChildProcess.makeExpendable(server.process().pid());
+            CompletableFuture.delayedExecutor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .execute(server.process()::kill);
+            server.awaitReady();
+            return Parameter.readAll(server);
+        } catch (EngineException e) {
+            String reason = EngineLog.findLast(home.log(), ERROR_MESSAGE)
+                    .map(match -> match.group(1).replace("\\\"", "\""))
+                    .orElseGet(e::getMessage);
+            throw new IllegalArgumentException("a value that the engine accepts; it reports: " + reason, e);
+        } finally {
+            server.kill();
+        }
+    }
+
+    /** Removes the server and the files that a killed operator has left. */
+    synchronized void delete() throws IOException, InterruptedException {
+        if (Files.exists(directory)) {
+            Mongod.killOrphans(directory.resolve("data"));
+            Folders.delete(directory);
+        }
+    }
+}
