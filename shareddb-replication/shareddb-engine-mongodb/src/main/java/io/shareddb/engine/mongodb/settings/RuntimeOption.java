@@ -2,13 +2,12 @@ package io.shareddb.engine.mongodb.settings;
 
 import static io.shareddb.engine.mongodb.process.Commands.document;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.managed.EngineResources;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.settings.EngineSetting;
 import io.shareddb.engine.settings.EngineSetting.Effect;
-import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.Map;
@@ -81,19 +80,16 @@ public enum RuntimeOption {
     /** Returns the reason why the machine of {@code home} has no room for a valid value. */
     Optional<String> findShortage(String value, Mongod.Home home) {
         return switch (this) {
-            case CACHE_SIZE -> {
-                long memory = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
-                        .getTotalMemorySize();
-                yield findShortage(mebibytes(value), memory, "memory");
-            }
-            case OPLOG_SIZE -> findShortage(Long.parseLong(value), home.data().toFile().getTotalSpace(), "disk");
+            case CACHE_SIZE -> findShortage(mebibytes(value), MemoryBudget.systemLimit(), "memory");
+            case OPLOG_SIZE ->
+                findShortage(Long.parseLong(value), home.data().toFile().getTotalSpace() / MEBIBYTE, "disk");
             case OPLOG_RETENTION, SLOW_THRESHOLD, SLOW_SAMPLE_RATE -> Optional.empty();
         };
     }
 
-    private static Optional<String> findShortage(long mebibytes, long totalBytes, String resource) {
-        return totalBytes > 0 && mebibytes >= totalBytes / MEBIBYTE
-                ? Optional.of("the node's " + resource + " has only " + totalBytes / MEBIBYTE + " MiB")
+    private static Optional<String> findShortage(long mebibytes, long totalMebibytes, String resource) {
+        return totalMebibytes > 0 && mebibytes >= totalMebibytes
+                ? Optional.of("the node's " + resource + " has only " + totalMebibytes + " MiB")
                 : Optional.empty();
     }
 
@@ -103,7 +99,7 @@ public enum RuntimeOption {
             case CACHE_SIZE -> gibibytes(Math.max(Mongod.MIN_CACHE_MEGABYTES, home.cacheMegabytes()));
             case OPLOG_SIZE -> {
                 // The engine chooses a size only when it creates the oplog, and never shrinks one below the minimum.
-                long share = EngineResources.freeBytes(home.data()) / MEBIBYTE * DEFAULT_OPLOG_DISK_PERCENT / 100;
+                long share = EngineResources.freeBytes(home.directory()) / MEBIBYTE * DEFAULT_OPLOG_DISK_PERCENT / 100;
                 long size = configured.map(Long::decode).orElse(Math.min(share, MAX_DEFAULT_OPLOG_MEBIBYTES));
                 yield Long.toString(Math.max(min.longValue(), size));
             }

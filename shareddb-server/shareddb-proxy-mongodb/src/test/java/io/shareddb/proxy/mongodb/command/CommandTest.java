@@ -39,7 +39,11 @@ class CommandTest {
             true  | fsync: 1, lock: 'yes'
             false | fsync: 1, lock: false
             true  | setParameter: 1, logLevel: 1, enableElectionHandoff: true
-            true  | setParameter: 1, ttlMonitorEnabled: false
+            false | setParameter: 1, ttlMonitorEnabled: false
+            true  | setParameter: 1, diagnosticDataCollectionDirectoryPath: 'x'
+            true  | setParameter: 1, wiredTigerEngineRuntimeConfig: 'cache_size=1G,statistics_log=(path=x)'
+            false | setParameter: 1, wiredTigerEngineRuntimeConfig: 'cache_size=1G'
+            false | replSetResizeOplog: 1, size: 2000
             false | setParameter: 1, logLevel: 1, $db: 'admin'
             true  | findandmodify: 'system.replset', $db: 'local'
             false | find: 'oplog.rs', $db: 'local'
