@@ -1,4 +1,5 @@
-// Lists the objects of $DATABASE that mongorestore would change or reject. See docs/how-to/move-mongodb.md.
+// Lists the objects of $DATABASE that mongorestore would change or reject, and the server's own settings.
+// See docs/how-to/move-mongodb.md.
 const source = db.getSiblingDB(process.env.DATABASE);
 const obstacles = [];
 
@@ -39,6 +40,20 @@ for (const {name, type, options} of source.getCollectionInfos()) {
 for (const user of db.getSiblingDB('admin').system.users.find(
   {db: source.getName(), 'authenticationRestrictions.serverAddress': {$exists: true}}).toArray()) {
   obstacles.push(`The user ${user._id} could not log in. Remove serverAddress from its restrictions.`);
+}
+
+try {
+  const {setParameter = {}, operationProfiling = {}} = db.adminCommand({getCmdLineOpts: 1}).parsed;
+  const settings = Object.entries({
+    ...setParameter,
+    slowms: operationProfiling.slowOpThresholdMs,
+    slowOpSampleRate: operationProfiling.slowOpSampleRate,
+  });
+  for (const [name, value] of settings.filter(setting => setting[1] !== undefined)) {
+    print(`The server has ${name}=${value}. Set it with 'shareddb engine-setting set', or in ENGINE_OPTIONS.`);
+  }
+} catch (error) {
+  print(`The server's settings are unknown: ${error}`);
 }
 
 print(obstacles.join('\n') || 'The check found no obstacle.');

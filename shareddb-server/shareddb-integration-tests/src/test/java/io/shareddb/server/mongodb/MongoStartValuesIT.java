@@ -3,6 +3,7 @@ package io.shareddb.server.mongodb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.Engine;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
@@ -20,6 +21,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +48,8 @@ class MongoStartValuesIT {
             assertThat(engine.start()).isFalse();
 
             assertThat(values.failure().orElseThrow().names()).containsExactly("maxSessions");
-            assertThat(engine.settings().find("maxSessions").orElseThrow().value()).isEqualTo("20000");
+            assertThat(engine.server().admin(BsonDocument.parse("{getParameter: 1, maxSessions: 1}"), Engine.READ_TIMEOUT))
+                    .containsEntry("maxSessions", new BsonInt32(20_000));
         }
     }
 

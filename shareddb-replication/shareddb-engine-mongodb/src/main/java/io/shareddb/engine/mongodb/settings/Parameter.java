@@ -3,12 +3,14 @@ package io.shareddb.engine.mongodb.settings;
 import static io.shareddb.engine.mongodb.process.Commands.document;
 
 import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.settings.EngineSetting;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.bson.BSONException;
 import org.bson.BsonArray;
@@ -32,7 +34,23 @@ public record Parameter(String name, BsonValue value, boolean settableAtRuntime,
 
     /** Reads all parameters, by name. Blocks. */
     public static Map<String, Parameter> readAll(Mongod server) {
-        BsonDocument command = document("getParameter", document("allParameters", true, "showDetails", true));
+        return read(server, document("getParameter", document("allParameters", true, "showDetails", true)));
+    }
+
+    /** Reads one parameter, which also works before the engine has joined its replica set. Blocks. */
+    static Optional<Parameter> read(Mongod server, String name) {
+        BsonDocument command = document("getParameter", document("showDetails", true), name, 1);
+        try {
+            return Optional.ofNullable(read(server, command).get(name));
+        } catch (EngineException e) {
+            if (Mongod.errorCode(e).equals("InvalidOptions")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static Map<String, Parameter> read(Mongod server, BsonDocument command) {
         Map<String, Parameter> parameters = new LinkedHashMap<>();
         server.admin(command, Engine.LEADER_READ_TIMEOUT).forEach((name, field) -> {
             if (field instanceof BsonDocument details && details.containsKey("settableAtRuntime")) {

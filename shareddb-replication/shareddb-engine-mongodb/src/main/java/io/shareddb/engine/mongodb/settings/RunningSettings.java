@@ -99,8 +99,7 @@ final class RunningSettings {
         if (!(attempt.result() instanceof Taken) || ParameterRules.effect(name) != Effect.RESULTS) {
             return false;
         }
-        BsonDocument reply = server.admin(document("getParameter", 1, name, 1), Engine.LEADER_READ_TIMEOUT);
-        return !attempt.value().equals(Optional.ofNullable(reply.get(name)).map(Parameter::text));
+        return !attempt.value().equals(Parameter.read(server, name).map(Parameter::text));
     }
 
     private Result change(String name, Optional<String> value) {
@@ -130,7 +129,7 @@ final class RunningSettings {
     }
 
     private Result changeParameter(String name, Optional<String> value) {
-        Parameter parameter = Parameter.readAll(server).get(name);
+        Parameter parameter = Parameter.read(server, name).orElse(null);
         if (parameter == null) {
             return new Refused("this version of the engine has no such parameter");
         }

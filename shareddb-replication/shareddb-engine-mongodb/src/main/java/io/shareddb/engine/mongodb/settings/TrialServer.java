@@ -1,5 +1,7 @@
 package io.shareddb.engine.mongodb.settings;
 
+import static io.shareddb.engine.mongodb.process.Commands.document;
+
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineLog;
@@ -24,8 +26,9 @@ import java.util.regex.Pattern;
  * report a parameter's default. Thread-safe; one server runs at a time.
  */
 final class TrialServer {
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
-    private static final Pattern ERROR_MESSAGE = Pattern.compile("\"errmsg\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration WORK_TIMEOUT = Duration.ofSeconds(10);
+    private static final Pattern BAD_VALUE = Pattern.compile("Bad value for parameter \"\\w+\": (.*)");
 
     /** The engine would otherwise allocate journal files of 100 MB. */
     private static final List<String> OPTIONS =
@@ -42,7 +45,7 @@ final class TrialServer {
     /**
      * Returns the parameters of a server that has started with {@code arguments}. Blocks.
      *
-     * @throws IllegalArgumentException if the server does not start
+     * @throws IllegalArgumentException if the server does not start, or cannot write and read
      */
     synchronized Map<String, Parameter> read(List<String> arguments) {
         try {
@@ -74,10 +77,13 @@ final class TrialServer {
             CompletableFuture.delayedExecutor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .execute(server.process()::kill);
             server.awaitReady();
+            // The engine starts with some values that block all work, such as an empty pool of tickets.
+            server.run("trial", document("insert", "trial", "documents", List.of(document())), WORK_TIMEOUT);
+            server.run("trial", document("find", "trial"), WORK_TIMEOUT);
             return Parameter.readAll(server);
         } catch (EngineException e) {
-            String reason = EngineLog.findLast(home.log(), ERROR_MESSAGE)
-                    .map(match -> match.group(1).replace("\\\"", "\""))
+            String reason = EngineLog.findLast(home.log(), BAD_VALUE)
+                    .map(match -> match.group(1))
                     .orElseGet(e::getMessage);
             throw new IllegalArgumentException("a value that the engine accepts; it reports: " + reason, e);
         } finally {
