@@ -84,6 +84,7 @@ class MongoSettingsIT {
         assertError("{setParameter: 1, maxLogSizeKB: 20, unknown: 1}", 72, "unrecognized parameter [unknown]");
         assertError("{setParameter: 1, maxSessions: 20000}", 20, "at runtime");
         assertError("{setParameter: 1, enableElectionHandoff: true}", 115, "failover");
+        assertError("{setParameter: 1, ingressAdmissionControllerTicketPoolSize: 0}", 2, "insert failed");
         assertError("{replSetResizeOplog: 1, size: 5}", 2, "from 990");
 
         assertThat(parameter(cluster.leader(), "maxLogSizeKB")).isEqualTo("10");
@@ -132,6 +133,16 @@ class MongoSettingsIT {
         }
         assertThat(cacheMebibytes(node)).isLessThan(768);
         assertThat(node.status().toString()).containsIgnoringCase("pending restart: maxSessions");
+    }
+
+    @Test
+    void backupKeepsTheConfiguredHistoryWindow() throws Exception {
+        run("{setParameter: 1, minSnapshotHistoryWindowInSeconds: 30}");
+        ReplicaSet.run(cluster.leader(), "backup", "create");
+
+        for (TestNode node : cluster.nodes()) {
+            assertThat(parameter(node, "minSnapshotHistoryWindowInSeconds")).isEqualTo("30");
+        }
     }
 
     /** The primary answers all other reads. */

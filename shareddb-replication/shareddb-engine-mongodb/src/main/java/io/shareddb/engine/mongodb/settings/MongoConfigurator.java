@@ -1,6 +1,7 @@
 package io.shareddb.engine.mongodb.settings;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.settings.ClusterSettings;
 import io.shareddb.engine.settings.EngineConfigurator;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +115,9 @@ public final class MongoConfigurator implements EngineConfigurator {
             throw new IllegalArgumentException("at least " + MIN_SESSIONS);
         }
         String text = Parameter.text(parsed);
-        Parameter accepted = require(trial.read(List.of(StartOptions.argument(name, text))), name);
+        List<BsonDocument> commands =
+                parameter.settableAtRuntime() ? List.of(Commands.document("setParameter", 1, name, parsed)) : List.of();
+        Parameter accepted = require(trial.read(List.of(StartOptions.argument(name, text)), commands), name);
         // The engine would complete a document with fields that other versions lack.
         return parsed.isDocument() ? text : accepted.text();
     }

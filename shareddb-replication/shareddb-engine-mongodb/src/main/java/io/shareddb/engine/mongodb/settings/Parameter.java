@@ -64,7 +64,7 @@ public record Parameter(String name, BsonValue value, boolean settableAtRuntime,
         return new Parameter(
                 name,
                 details.getOrDefault("value", BsonNull.VALUE),
-                details.getBoolean("settableAtRuntime").getValue(),
+                details.getBoolean("settableAtRuntime").getValue() && !ParameterRules.hangsAtRuntime(name),
                 details.getBoolean("settableAtStartup").getValue());
     }
 

@@ -41,7 +41,7 @@ public final class ParameterRules {
                             "recover.* startupRecovery.* takeUnstableCheckpoint.* skip.* wiredTigerSkip.* syncdelay",
                             "allowUnsafe.* allowDirectSystemBuckets.* allowDocumentsGreater.* validate.*",
                             ".*Test(ing|Commands|Validation).* testing.* unsupported.* .*StressConfig .*DebugMode",
-                            ".*ErrorsAreCommandFatal watchdogPeriodSeconds multitenancy.* enableComputeMode"),
+                            ".*ErrorsAreCommandFatal watchdogPeriodSeconds multitenancy.* enableComputeMode .*SessionMax"),
                     "it can damage the data or stop the engine; use ENGINE_OPTIONS"),
             new Refusal(
                     anyOf(
@@ -91,6 +91,11 @@ public final class ParameterRules {
     /** Returns whether a parameter may have a value that is neither a number nor a boolean. */
     static boolean admitsText(String name) {
         return HARMLESS_TEXTS.test(name);
+    }
+
+    /** Returns whether a running engine hangs when a command restores the parameter's default of -1. */
+    static boolean hangsAtRuntime(String name) {
+        return name.startsWith("executionControlConcurrent") && name.contains("LowPriority");
     }
 
     static Effect effect(String name) {

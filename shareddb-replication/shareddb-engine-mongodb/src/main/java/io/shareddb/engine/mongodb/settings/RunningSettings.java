@@ -10,6 +10,7 @@ import io.shareddb.engine.settings.EngineSetting;
 import io.shareddb.engine.settings.EngineSetting.Effect;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,9 +24,6 @@ import org.slf4j.LoggerFactory;
 /** Changes the settings of one {@code mongod} process, and remembers how to reset them. Not thread-safe. */
 final class RunningSettings {
     private static final Logger log = LoggerFactory.getLogger(RunningSettings.class);
-
-    /** The engine's error for a value that only a start can set, such as a concurrency that it adjusts itself. */
-    private static final String NEEDS_RESTART = "IllegalOperation";
 
     private final Mongod server;
     private final StartOptions options;
@@ -160,7 +158,7 @@ final class RunningSettings {
         String name = parameter.name();
         BsonValue value = resetValues.computeIfAbsent(
                 name,
-                _ -> trial.read(options.configuredArguments(name))
+                _ -> trial.read(options.configuredArguments(name), List.of())
                         .getOrDefault(name, parameter)
                         .value());
         if (value instanceof BsonDocument fields) {
@@ -182,7 +180,7 @@ final class RunningSettings {
             return new Taken();
         } catch (EngineException e) {
             return switch (Mongod.errorCode(e)) {
-                case NEEDS_RESTART -> new Pending();
+                case TrialServer.NEEDS_RESTART -> new Pending();
                 case "", "MaxTimeMSExpired", "LockTimeout", "InterruptedDueToReplStateChange" -> throw e;
                 default -> new Refused(String.valueOf(e.getMessage()));
             };

@@ -20,12 +20,16 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.bson.BsonDocument;
 
 /**
  * Starts an empty {@code mongod} for a moment, because the engine can neither check a value without taking it, nor
  * report a parameter's default. Thread-safe; one server runs at a time.
  */
 final class TrialServer {
+    /** The engine's error for a value that only a start can set, such as a concurrency that it adjusts itself. */
+    static final String NEEDS_RESTART = "IllegalOperation";
+
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration WORK_TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern BAD_VALUE = Pattern.compile("Bad value for parameter \"\\w+\": (.*)");
@@ -45,13 +49,14 @@ final class TrialServer {
     /**
      * Returns the parameters of a server that has started with {@code arguments}. Blocks.
      *
-     * @throws IllegalArgumentException if the server does not start, or cannot write and read
+     * @param commands the commands to run first; one that only a start can replace may fail
+     * @throws IllegalArgumentException if the server does not start, refuses a command, or cannot write and read
      */
-    synchronized Map<String, Parameter> read(List<String> arguments) {
+    synchronized Map<String, Parameter> read(List<String> arguments, List<BsonDocument> commands) {
         try {
             delete();
             try {
-                return run(arguments);
+                return run(arguments, commands);
             } finally {
                 Folders.delete(directory);
             }
@@ -63,7 +68,8 @@ final class TrialServer {
         }
     }
 
-    private Map<String, Parameter> run(List<String> arguments) throws IOException, InterruptedException {
+    private Map<String, Parameter> run(List<String> arguments, List<BsonDocument> commands)
+            throws IOException, InterruptedException {
         KeyFile keys = KeyFile.derive(List.of(UUID.randomUUID().toString()));
         Mongod.Home home = new Mongod.Home(
                 live.program(), directory, EngineResources.freePort(), keys, Mongod.MIN_CACHE_MEGABYTES);
@@ -77,6 +83,7 @@ final class TrialServer {
             CompletableFuture.delayedExecutor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .execute(server.process()::kill);
             server.awaitReady();
+            commands.forEach(command -> tryCommand(server, command));
             // The engine starts with some values that block all work, such as an empty pool of tickets.
             server.run("trial", document("insert", "trial", "documents", List.of(document())), WORK_TIMEOUT);
             server.run("trial", document("find", "trial"), WORK_TIMEOUT);
@@ -88,6 +95,16 @@ final class TrialServer {
             throw new IllegalArgumentException("a value that the engine accepts; it reports: " + reason, e);
         } finally {
             server.kill();
+        }
+    }
+
+    private static void tryCommand(Mongod server, BsonDocument command) {
+        try {
+            server.admin(command, WORK_TIMEOUT);
+        } catch (EngineException e) {
+            if (!Mongod.errorCode(e).equals(NEEDS_RESTART)) {
+                throw e;
+            }
         }
     }
 
