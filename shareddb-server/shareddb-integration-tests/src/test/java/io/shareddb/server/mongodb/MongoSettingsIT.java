@@ -138,7 +138,7 @@ class MongoSettingsIT {
     @Test
     void backupKeepsTheConfiguredHistoryWindow() throws Exception {
         run("{setParameter: 1, minSnapshotHistoryWindowInSeconds: 30}");
-        ReplicaSet.run(cluster.leader(), "backup", "create");
+        ReplicaSet.run(cluster.leader(), "backup", "create", "--wait");
 
         for (TestNode node : cluster.nodes()) {
             assertThat(parameter(node, "minSnapshotHistoryWindowInSeconds")).isEqualTo("30");

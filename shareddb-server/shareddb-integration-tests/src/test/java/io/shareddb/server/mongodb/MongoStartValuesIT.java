@@ -48,7 +48,8 @@ class MongoStartValuesIT {
             assertThat(engine.start()).isFalse();
 
             assertThat(values.failure().orElseThrow().names()).containsExactly("maxSessions");
-            assertThat(engine.server().admin(BsonDocument.parse("{getParameter: 1, maxSessions: 1}"), Engine.READ_TIMEOUT))
+            BsonDocument read = BsonDocument.parse("{getParameter: 1, maxSessions: 1}");
+            assertThat(engine.server().admin(read, Engine.READ_TIMEOUT))
                     .containsEntry("maxSessions", new BsonInt32(20_000));
         }
     }

@@ -32,16 +32,18 @@ public final class ParameterRules {
                             "max(Number|Size)Of(Batched|Transaction)Operations.* storeFindAndModifyImages.*",
                             "TransactionRecordMinimumLifetimeMinutes disableLogicalSessionCacheRefresh",
                             "KeysRotationIntervalSec maxAcceptableLogicalClockDriftSecs connectTimeoutMs connPool.*",
-                            "enableDefaultWriteConcern.* allowMultipleArbiters disableSplitHorizon.* .*StreamingHello.*",
+                            "enableDefaultWriteConcern.* allowMultipleArbiters disableSplitHorizon.*",
                             "featureCompatibilityVersion defaultStartupFCV .*FCVGate disableTransitionFrom.*",
-                            "internalValidateFeatures.* .*[sS]hutdownTimeoutMillis.* rewriteStateChangeErrors"),
+                            "internalValidateFeatures.* .*[sS]hutdownTimeoutMillis.* rewriteStateChangeErrors",
+                            ".*StreamingHello.*"),
                     "replication and failover depend on it"),
             new Refusal(
                     anyOf(
                             "recover.* startupRecovery.* takeUnstableCheckpoint.* skip.* wiredTigerSkip.* syncdelay",
                             "allowUnsafe.* allowDirectSystemBuckets.* allowDocumentsGreater.* validate.*",
                             ".*Test(ing|Commands|Validation).* testing.* unsupported.* .*StressConfig .*DebugMode",
-                            ".*ErrorsAreCommandFatal watchdogPeriodSeconds multitenancy.* enableComputeMode .*SessionMax"),
+                            ".*ErrorsAreCommandFatal watchdogPeriodSeconds multitenancy.* enableComputeMode",
+                            ".*SessionMax"),
                     "it can damage the data or stop the engine; use ENGINE_OPTIONS"),
             new Refusal(
                     anyOf(

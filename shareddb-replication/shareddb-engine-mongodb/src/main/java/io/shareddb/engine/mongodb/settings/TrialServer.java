@@ -91,7 +91,7 @@ final class TrialServer {
         } catch (EngineException e) {
             String reason = EngineLog.findLast(home.log(), BAD_VALUE)
                     .map(match -> match.group(1))
-                    .orElseGet(e::getMessage);
+                    .orElse(String.valueOf(e.getMessage()));
             throw new IllegalArgumentException("a value that the engine accepts; it reports: " + reason, e);
         } finally {
             server.kill();

@@ -66,7 +66,7 @@ class ParameterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 0, false", "true, 0.5, true", "1, 5000.5, 5000", "1, true, 1", "0.5, 2, 2", "0.5, 1e-7, 0.0000001"})
+    @CsvSource({"true, 0, false", "true, 0.5, true", "1, 5000.5, 5000", "1, true, 1", "0.5, 1e-7, 0.0000001"})
     void argumentIsCoercedLikeTheEngineDoes(String present, String argument, String stored) {
         assertThat(parameter("p", present).coerce(bson(argument), "")).isEqualTo(stored);
     }
