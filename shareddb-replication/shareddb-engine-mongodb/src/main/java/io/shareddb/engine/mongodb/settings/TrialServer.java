@@ -8,6 +8,7 @@ import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 
@@ -30,7 +29,7 @@ final class TrialServer {
     /** The engine's error for a value that only a start can set, such as a concurrency that it adjusts itself. */
     static final String NEEDS_RESTART = "IllegalOperation";
 
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MAX_LIFETIME = Duration.ofSeconds(30);
     private static final Duration WORK_TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern BAD_VALUE = Pattern.compile("Bad value for parameter \"\\w+\": (.*)");
 
@@ -80,8 +79,11 @@ final class TrialServer {
         Mongod server = new Mongod(home, directory, options);
         try {
             ChildProcess.makeExpendable(server.process().pid());
-            CompletableFuture.delayedExecutor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    .execute(server.process()::kill);
+            DaemonThreads.start("settings-trial-timeout", () -> {
+                if (!server.awaitExit(MAX_LIFETIME)) {
+                    server.process().kill();
+                }
+            });
             server.awaitReady();
             commands.forEach(command -> tryCommand(server, command));
             // The engine starts with some values that block all work, such as an empty pool of tickets.
