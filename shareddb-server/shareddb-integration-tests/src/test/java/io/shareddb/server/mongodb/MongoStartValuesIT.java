@@ -74,7 +74,7 @@ class MongoStartValuesIT {
                 new Credentials("root", "secret"),
                 Optional.empty(),
                 new EngineOwner("cluster", "node"),
-                List.of("00".repeat(32)),
+                () -> List.of("00".repeat(32)),
                 new MemoryBudget(0));
         return new ManagedMongo(MongodProgram.locate(config), config, resources);
     }
