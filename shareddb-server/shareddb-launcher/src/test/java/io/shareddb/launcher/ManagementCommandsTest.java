@@ -304,6 +304,16 @@ class ManagementCommandsTest {
     }
 
     @Test
+    void backupShowsItsSettingsAndNamesTheWithheldOnes() {
+        api.on("GET /v1/backups/b", 200, """
+                {"id": "b", "file": "b.sql", "configuration": {"node": {"BACKUP_AT": "03:00"},
+                 "engine": {"work_mem": "8MB"}, "replicated": {"time_zone": "+02:00"}, "withheld": ["app.key"]}}""");
+
+        assertThat(run("backup", "show", "b").out().replaceAll(" +", " "))
+                .contains("BACKUP_AT 03:00 node", "work_mem 8MB engine", "time_zone +02:00", "app.key (withheld)");
+    }
+
+    @Test
     void damagedDownloadDoesNotReplaceAnExistingFile(@TempDir Path directory) throws IOException {
         Path existing = Files.writeString(directory.resolve("b.sql"), "an intact copy");
         api.on("GET /v1/backups/b", 200, "{\"file\": \"b.sql\", \"bytes\": 4, \"sha256\": \"00\"}")

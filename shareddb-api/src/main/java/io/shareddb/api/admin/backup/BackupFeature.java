@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.api.admin.backup.archive.ArchiveHost;
 import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.archive.KnownTarget;
@@ -250,6 +251,11 @@ public final class BackupFeature implements AutoCloseable {
         @Override
         public Membership membership() {
             return host.membership();
+        }
+
+        @Override
+        public Configuration configuration() {
+            return host.configuration();
         }
 
         @Override

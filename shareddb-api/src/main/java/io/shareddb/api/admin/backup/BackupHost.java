@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.cluster.member.Membership;
@@ -36,6 +37,11 @@ public interface BackupHost {
      * refuse writes.
      */
     long reserveBytes();
+
+    /** Returns the cluster's live settings as this node knows them, without secrets. Does not block. */
+    default Configuration configuration() {
+        return Configuration.NONE;
+    }
 
     LogHistory history();
 

@@ -367,7 +367,7 @@ public final class Backups {
 
     private StoredBackup record(Backup verified, StoredBackup stored) throws IOException {
         catalog.update(verified, stored.stores());
-        return new StoredBackup(verified.withoutTables(), stored.stores());
+        return new StoredBackup(verified.summary(), stored.stores());
     }
 
     private static FilesWriter.Progress progress(String phase, Backup backup, BackupJob job) {
@@ -428,7 +428,7 @@ public final class Backups {
     }
 
     private StoredBackup storedLocally(Backup backup) {
-        return new StoredBackup(backup.withoutTables(), List.of(catalog.directory()));
+        return new StoredBackup(backup.summary(), List.of(catalog.directory()));
     }
 
     private static Instant now() {
@@ -483,7 +483,8 @@ public final class Backups {
                     catalog.directory().name(),
                     request.requestedBy(),
                     Backup.Verification.NONE,
-                    tables);
+                    tables,
+                    source == null ? null : host.configuration());
             catalog.directory().add(backup, path);
             return backup;
         }

@@ -244,7 +244,7 @@ public final class BackupEndpoints implements EndpointGroup {
 
     private Response manifest(Request request) throws IOException {
         StoredBackup stored = catalog.find(request.path("id"));
-        return Response.json(stored.view().putPOJO("tables", stored.manifest().tables()));
+        return Response.json(new StoredBackup(stored.manifest(), stored.stores()).view());
     }
 
     private Response delete(Request request) throws IOException {

@@ -112,6 +112,7 @@ class BackupScheduleTest {
                 "",
                 "",
                 new Backup.Verification(state, null, null),
-                List.of());
+                List.of(),
+                null);
     }
 }

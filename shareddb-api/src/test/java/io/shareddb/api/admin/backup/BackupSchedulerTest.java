@@ -165,7 +165,8 @@ class BackupSchedulerTest {
                 "node1",
                 "",
                 Backup.Verification.NONE,
-                List.of());
+                List.of(),
+                null);
         local.add(backup, Files.writeString(local.newFile(), "rows"));
         if (uploaded) {
             target.add(backup, local.file(backup), Files.createFile(local.uploadJournal(backup)), offset -> {});

@@ -75,7 +75,8 @@ final class UnsupportedFeatures implements AutoCloseable {
                         "node1",
                         "root",
                         Backup.Verification.NONE,
-                        List.of()),
+                        List.of(),
+                        null),
                 store.newFile());
         OperationEndpoints operations = new OperationEndpoints(cluster.operations, cluster.monitor, nodes);
         SelfCheck check = new SelfCheck(

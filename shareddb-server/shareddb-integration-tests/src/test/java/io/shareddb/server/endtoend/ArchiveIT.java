@@ -88,6 +88,27 @@ class ArchiveIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
+    void rebuildBringsBackTheSettingsThatChangedAfterTheBackup() throws Exception {
+        try (TestCluster cluster = archivingCluster().start()) {
+            TestNode node = cluster.leader();
+            awaitArchived(node);
+            new ApiClient(node.adminPort()).send("PATCH", "/v1/settings", "{'ALLOWED_CLIENTS': '127.0.0.1'}");
+            node.execute("SET GLOBAL time_zone = '+05:00'", "CREATE DATABASE shop");
+            awaitArchived(node);
+        }
+
+        try (TestCluster rebuilt = rebuildingCluster("latest").start();
+                Connection connection = rebuilt.leader().connect("shop");
+                Statement statement = connection.createStatement()) {
+            JsonNode access =
+                    new ApiClient(rebuilt.leader().adminPort()).get("/v1/access").json();
+            assertThat(access.path("rules").findValuesAsText("address")).containsExactly("127.0.0.1");
+            assertThat(Engines.column(statement, "SELECT @@global.time_zone")).containsExactly("+05:00");
+        }
+    }
+
+    @Test
     void singleNodeBacksUpAfterAStatementThatNoBranchOrRebuildReplaysSilently() throws Exception {
         long seq;
         List<String> original;

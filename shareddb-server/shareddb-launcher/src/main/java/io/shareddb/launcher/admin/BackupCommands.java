@@ -1,5 +1,7 @@
 package io.shareddb.launcher.admin;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.launcher.admin.ChangeCommand.DestructiveCommand;
 import io.shareddb.launcher.client.ApiRequest;
@@ -52,6 +54,7 @@ final class BackupCommands {
                 "backup",
                 "Create, verify, transfer and schedule backups.",
                 new Listing(),
+                new Show(),
                 new Create(),
                 new Verify(),
                 new Delete(),
@@ -118,6 +121,43 @@ final class BackupCommands {
                 response.path("warnings").forEach(warning -> output.terminal().print(warning.asText()));
             }
             return ExitCodes.OK;
+        }
+    }
+
+    @Command(name = "show", description = "Show a backup, and the settings that it has stored.")
+    static final class Show extends ApiCommand {
+        private static final List<Column> SETTING_COLUMNS =
+                List.of(Column.of("SETTING", "/name"), Column.of("VALUE", "/value"), Column.of("OF", "/of"));
+
+        @Parameters(paramLabel = "BACKUP", description = BACKUP_DESCRIPTION)
+        private String backup = "";
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode manifest = cluster.call(ApiRequest.get(path(backup)));
+            output.printList(manifest, List.of(manifest), COLUMNS);
+            JsonNode configuration = manifest.path("configuration");
+            ArrayNode settings = listSettings(configuration);
+            output.printSection(settings, SETTING_COLUMNS);
+            if (output.isHumanReadable() && settings.isEmpty()) {
+                String reason = configuration.isObject() ? "No setting was changed." : "The backup has no settings.";
+                output.terminal().print(System.lineSeparator() + reason);
+            }
+            return ExitCodes.OK;
+        }
+
+        private static ArrayNode listSettings(JsonNode configuration) {
+            ArrayNode rows = JsonNodeFactory.instance.arrayNode();
+            for (String part : List.of("node", "engine", "replicated")) {
+                String owner = part.equals("node") ? "node" : "engine";
+                configuration.path(part).forEachEntry((name, value) -> addRow(rows, name, value.asText(), owner));
+            }
+            configuration.path("withheld").forEach(name -> addRow(rows, name.asText(), "(withheld)", "engine"));
+            return rows;
+        }
+
+        private static void addRow(ArrayNode rows, String name, String value, String owner) {
+            rows.addObject().put("name", name).put("value", value).put("of", owner);
         }
     }
 

@@ -1,5 +1,9 @@
 package io.shareddb.node.admin;
 
+import io.shareddb.api.admin.settings.Configuration;
+import io.shareddb.api.admin.settings.StoredValues;
+import io.shareddb.cluster.member.RebuildPoint;
+import io.shareddb.node.config.internal.StartupValues;
 import io.shareddb.api.admin.settings.EngineSettingsStore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.netty.util.NetUtil;
@@ -43,6 +47,7 @@ public final class RuntimeSettings implements SettingsService {
     private static final Pattern INVALID_VALUE = Pattern.compile("(\\w+): .* \\(expected: (.*)\\)", Pattern.DOTALL);
 
     private final NodeConfig startupConfig;
+    private final StartupValues startupValues;
     private final StateStore store;
     private final EngineSettingsStore engine;
     private final CertificateWatcher certificates;
@@ -57,6 +62,7 @@ public final class RuntimeSettings implements SettingsService {
      */
     public RuntimeSettings(NodeConfig startupConfig, StateStore store, CertificateWatcher certificates) {
         this.startupConfig = startupConfig;
+        this.startupValues = new StartupValues(startupConfig);
         this.store = store;
         this.engine = new EngineSettingsStore(store);
         this.certificates = certificates;
@@ -118,6 +124,26 @@ public final class RuntimeSettings implements SettingsService {
     /** Returns this node's copy of the cluster's engine settings. */
     public EngineSettingsStore engine() {
         return engine;
+    }
+
+    /**
+     * Returns the settings for a backup or the archive, without secrets.
+     *
+     * @param replicated the engine settings that the engine replicates with its data
+     */
+    public Configuration configuration(Map<String, String> replicated) {
+        return startupValues
+                .describe(changed().values(), engine.values().setFor(StoredValues.ALL_NODES))
+                .withReplicated(replicated)
+                .withoutSecrets();
+    }
+
+    /** Applies and stores the settings of a rebuild. Every change in the new cluster supersedes them. Idempotent. */
+    public void restore(RebuildPoint.Settings restored) {
+        if (!restored.node().isEmpty()) {
+            applyIfNewer(new ChangedSettings(0, 1, restored.node()));
+        }
+        engine.restore(restored.engine());
     }
 
     /** Returns the current configuration. */

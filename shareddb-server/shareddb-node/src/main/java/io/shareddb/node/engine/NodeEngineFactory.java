@@ -1,5 +1,6 @@
 package io.shareddb.node.engine;
 
+import io.shareddb.node.config.internal.StartupValues;
 import io.shareddb.api.admin.backup.archive.Rebuild;
 import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
@@ -123,7 +124,8 @@ public final class NodeEngineFactory {
     /** Returns the bootstrap's view of the probed engine, which includes the settings for a rebuild. */
     public BootstrapEngine forBootstrap(EngineProbe probe) {
         return config.rebuild()
-                .<BootstrapEngine>map(rebuild -> new RebuildingEngine(probe, config.open(rebuild), rebuild.at()))
+                .<BootstrapEngine>map(rebuild ->
+                        new RebuildingEngine(probe, config.open(rebuild), rebuild, new StartupValues(config)))
                 .orElse(probe);
     }
 

@@ -1,7 +1,9 @@
 package io.shareddb.node.engine;
 
+import io.shareddb.api.admin.backup.archive.ArchivedSettings;
+import io.shareddb.node.config.internal.RebuildConfig;
+import io.shareddb.node.config.internal.StartupValues;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
-import io.shareddb.api.admin.backup.archive.RequestedState;
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.EngineProbeResult;
@@ -16,13 +18,15 @@ final class RebuildingEngine implements BootstrapEngine {
 
     private final BootstrapEngine engine;
     private final RebuildSource source;
-    private final RequestedState at;
+    private final RebuildConfig request;
+    private final StartupValues startup;
     private @Nullable RebuildPoint point; // guarded by this
 
-    RebuildingEngine(BootstrapEngine engine, RebuildSource source, RequestedState at) {
+    RebuildingEngine(BootstrapEngine engine, RebuildSource source, RebuildConfig request, StartupValues startup) {
         this.engine = engine;
         this.source = source;
-        this.at = at;
+        this.request = request;
+        this.startup = startup;
     }
 
     @Override
@@ -40,8 +44,16 @@ final class RebuildingEngine implements BootstrapEngine {
     @Override
     public synchronized Optional<RebuildPoint> rebuildPoint() {
         if (point == null) {
-            point = source.resolve(at, engine.probeResult().map(EngineProbeResult::kind), log::warn);
+            RebuildPoint data =
+                    source.resolve(request.at(), engine.probeResult().map(EngineProbeResult::kind), log::warn);
+            point = request.restoresSettings() ? withSettings(data) : data;
         }
         return Optional.of(point);
+    }
+
+    /** The settings become part of the cluster's plan, so that all members have the same ones before they start. */
+    private RebuildPoint withSettings(RebuildPoint data) {
+        ArchivedSettings archived = source.settings(request.at(), data, log::warn);
+        return data.with(startup.select(archived.configuration(), archived.caveat()));
     }
 }

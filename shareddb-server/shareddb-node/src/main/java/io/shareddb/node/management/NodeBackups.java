@@ -1,5 +1,6 @@
 package io.shareddb.node.management;
 
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.api.admin.backup.BackupHost;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.Membership;
@@ -28,6 +29,11 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     @Override
     public BackupSettings settings() {
         return node.config().backups();
+    }
+
+    @Override
+    public Configuration configuration() {
+        return node.settings().configuration(node.engineSettings().replicatedValues());
     }
 
     @Override

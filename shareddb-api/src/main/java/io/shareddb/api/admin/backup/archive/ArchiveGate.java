@@ -245,6 +245,10 @@ final class ArchiveGate {
             put(ArchiveStore.HEAD, ClusterJson.mapper().writeValueAsBytes(newHead));
         }
 
+        void put(SettingsHistory settings) throws IOException {
+            put(ArchiveStore.SETTINGS, ClusterJson.mapper().writeValueAsBytes(settings));
+        }
+
         private void put(String name, byte[] content) throws IOException {
             String key = ArchiveStore.folder(generation) + name;
             objects.put(key, store.target().withSignature(key, content));

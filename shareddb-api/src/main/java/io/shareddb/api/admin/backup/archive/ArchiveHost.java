@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup.archive;
 
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.log.history.LogHistory;
@@ -24,6 +25,11 @@ public interface ArchiveHost {
     /** Returns this node's engine, if it is known. */
     default Optional<EngineKind> engineKind() {
         return Optional.empty();
+    }
+
+    /** Returns the cluster's live settings, without secrets. Does not block. */
+    default Configuration configuration() {
+        return Configuration.NONE;
     }
 
     LogHistory history();

@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.backup.archive;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.github.luben.zstd.ZstdInputStream;
@@ -40,6 +42,7 @@ import java.util.regex.Pattern;
  * <pre>
  * log/GENERATION/owner.json        the {@link Owner}
  * log/GENERATION/head.json         the {@link Head}; written after the excerpts that it covers
+ * log/GENERATION/settings.json     the {@link SettingsHistory}; written before the head that counts on it
  * log/GENERATION/NAME.log          a zstd frame with a {@link LogExcerpt}, encrypted like a backup
  * log/GENERATION/damaged-NAME.log  the finding of a verification that the excerpt cannot be read
  * </pre>
@@ -49,7 +52,9 @@ import java.util.regex.Pattern;
 final class ArchiveStore {
     static final String OWNER = "owner.json";
     static final String HEAD = "head.json";
+    static final String SETTINGS = "settings.json";
     static final String DAMAGED = "damaged-";
+    private static final String SETTINGS_VERSION = "settingsVersion";
     private static final String ROOT = "log/";
     private static final Pattern GENERATION = Pattern.compile("\\d{6}/");
     private static final int BUFFER_BYTES = 8 << 10;
@@ -75,6 +80,7 @@ final class ArchiveStore {
      * @param writtenMillis the time of writing, which shows that the cluster runs
      * @param heartbeatMillis the longest interval between two heads of a running cluster
      * @param abandoned the IDs of the backups whose history the cluster has left, as by a return to old disks
+     * @param settingsVersion the {@linkplain SettingsHistory#version version} of the settings, or 0 if there are none
      */
     record Head(
             Owner owner,
@@ -82,7 +88,8 @@ final class ArchiveStore {
             long completeMillis,
             long writtenMillis,
             long heartbeatMillis,
-            List<String> abandoned) {
+            List<String> abandoned,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long settingsVersion) {
         LogMark mark() {
             return last.span().end();
         }
@@ -185,13 +192,38 @@ final class ArchiveStore {
         }
     }
 
+    /**
+     * Returns the history of the settings, which is empty if the generation has none.
+     *
+     * @param minVersion the version that the head counts on
+     * @throws DamagedObjectException if the history is damaged, was lost, or was replaced by another one
+     */
+    SettingsHistory settings(int generation, String cluster, long minVersion) throws IOException {
+        String key = folder(generation) + SETTINGS;
+        if (minVersion == 0 && !target.exists(key)) {
+            return SettingsHistory.empty(cluster, 0);
+        }
+        SettingsHistory history = readJson(key, SettingsHistory.class);
+        if (history.version() < minVersion || !history.cluster().equals(cluster)) {
+            throw new DamagedObjectException(
+                    target.name() + key, new IOException("it is outdated, or belongs to another cluster"));
+        }
+        return history;
+    }
+
     private <T> T readJson(String key, Class<T> type) throws IOException {
         try {
+            if (!(ClusterJson.mapper().readTree(fetch(key)) instanceof ObjectNode json)) {
+                throw new DamagedObjectException(target.name() + key, new IOException("the JSON is not valid"));
+            }
+            if (type == Head.class && !json.has(SETTINGS_VERSION)) { // The only optional field.
+                json.put(SETTINGS_VERSION, 0);
+            }
             return ClusterJson.mapper()
                     .readerFor(type)
                     .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
                     .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-                    .readValue(fetch(key));
+                    .readValue(json);
         } catch (JsonProcessingException e) {
             throw new DamagedObjectException(target.name() + key, new IOException("the JSON is not valid", e));
         }

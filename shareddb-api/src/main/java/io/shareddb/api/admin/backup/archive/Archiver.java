@@ -41,6 +41,7 @@ final class Archiver implements AutoCloseable {
     private final ArchiveStore store;
     private final ArchiveGate gate;
     private final ArchiveHost host;
+    private final SettingsArchiver settings;
     private final Duration delay;
     private final long tickMillis;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -76,6 +77,7 @@ final class Archiver implements AutoCloseable {
         this.store = store;
         this.gate = gate;
         this.host = host;
+        this.settings = new SettingsArchiver(store, host);
         this.delay = delay;
         this.tickMillis = Math.min(MAX_TICK.toMillis(), delay.toMillis() / 10);
         this.barriers = barriers;
@@ -120,6 +122,9 @@ final class Archiver implements AutoCloseable {
             state = new Starting();
         }
         try {
+            if (!(state instanceof Following)) { // Includes the step after a loss of the leadership.
+                settings.observe();
+            }
             if (leading ? isDue() : hasRest()) {
                 runRound(leading);
                 while (leading
@@ -139,6 +144,7 @@ final class Archiver implements AutoCloseable {
         if (!leading) {
             state = new Following();
             gate.endWatch();
+            settings.reset();
             closeExporter();
         }
     }
@@ -149,7 +155,7 @@ final class Archiver implements AutoCloseable {
         }
         long nowMillis = host.millis();
         boolean full = exporter.fill();
-        boolean idle = exporter.isEmpty() && confirmed.current();
+        boolean idle = exporter.isEmpty() && confirmed.current() && !settings.isPending();
         if (idle) {
             caughtUpMillis = nowMillis;
         }
@@ -158,7 +164,7 @@ final class Archiver implements AutoCloseable {
     }
 
     private boolean hasRest() throws InterruptedException {
-        return exporter != null && (exporter.fill() || !exporter.isEmpty());
+        return exporter != null && (exporter.fill() || !exporter.isEmpty() || settings.isPending());
     }
 
     private void runRound(boolean leading) throws IOException, InterruptedException {
@@ -169,7 +175,8 @@ final class Archiver implements AutoCloseable {
         boolean intact = permit.last.isPresent() && store.exists(permit.generation, permit.last.get());
         permit.last.filter(last -> intact).ifPresent(excerpts::add);
         Optional<Head> before = permit.head.filter(head -> intact);
-        if (!(state instanceof Confirmed known && before.equals(Optional.of(known.head())))) {
+        boolean newRun = !(state instanceof Confirmed known && before.equals(Optional.of(known.head())));
+        if (newRun) {
             runs++;
             state = state instanceof Confirmed ? new Starting() : state;
             closeExporter();
@@ -199,7 +206,13 @@ final class Archiver implements AutoCloseable {
                 .filter(millis -> millis <= nowMillis)
                 .max()
                 .orElse(0);
-        Head head = new Head(permit.owner, last, completeMillis, nowMillis, delay.toMillis(), abandoned);
+        settings.observe(); // The head covers the changes that precede its transactions.
+        // After a loss of the leadership, the successor may already have archived newer settings.
+        long settingsVersion = leading || !newRun
+                ? settings.store(permit, newRun)
+                : permit.head.map(Head::settingsVersion).orElse(0L);
+        Head head =
+                new Head(permit.owner, last, completeMillis, nowMillis, delay.toMillis(), abandoned, settingsVersion);
         permit.put(head);
         for (StoredExcerpt excerpt : excerpts) { // The target may have been unmounted or rolled back in between.
             if (!store.exists(permit.generation, excerpt)) {

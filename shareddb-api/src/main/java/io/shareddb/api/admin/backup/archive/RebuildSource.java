@@ -207,6 +207,22 @@ public final class RebuildSource {
                 status);
     }
 
+    /**
+     * Finds the live settings at the moment of {@code point}. Waits and fails as {@link #resolve} does.
+     *
+     * @param at the request that has led to {@code point}
+     */
+    public ArchivedSettings settings(RequestedState at, RebuildPoint point, Consumer<String> status) {
+        return start(
+                () -> {
+                    Backup base = examine(point.generation(), Optional.of(point.history()), Exclusions.NONE)
+                            .backupFor(point);
+                    String id = at instanceof AtBackup requested ? requested.id() : base.id();
+                    return ArchivedSettings.find(store, at, point, target.manifest(id));
+                },
+                status);
+    }
+
     private <T> T start(Transfer<T> transfer, Consumer<String> status) {
         try {
             return retrying(

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup.store;
 
+import io.shareddb.api.admin.settings.Configuration;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.EngineKind;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param sha256 the file's hash, in hexadecimal
  * @param node the node that wrote the backup
  * @param tables the table checksums; omitted in listings
+ * @param configuration the live settings; null in listings, for an uploaded dump, and in older manifests
  */
 public record Backup(
         String id,
@@ -43,7 +45,8 @@ public record Backup(
         String node,
         String createdBy,
         Verification verification,
-        List<TableChecksum> tables) {
+        List<TableChecksum> tables,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Configuration configuration) {
     static final String MANIFEST_SUFFIX = ".json";
 
     private static final Pattern ID_PATTERN = Pattern.compile("b-\\d{8}-\\d{6}-[0-9a-f]{4}");
@@ -211,6 +214,11 @@ public record Backup(
     }
 
     public Backup with(Verification newVerification, List<TableChecksum> newTables) {
+        return with(newVerification, newTables, configuration);
+    }
+
+    private Backup with(
+            Verification newVerification, List<TableChecksum> newTables, @Nullable Configuration newConfiguration) {
         return new Backup(
                 id,
                 name,
@@ -226,7 +234,8 @@ public record Backup(
                 node,
                 createdBy,
                 newVerification,
-                newTables);
+                newTables,
+                newConfiguration);
     }
 
     public Backup withDatabase(String newDatabase) {
@@ -245,10 +254,12 @@ public record Backup(
                 node,
                 createdBy,
                 verification,
-                tables);
+                tables,
+                configuration);
     }
 
-    public Backup withoutTables() {
-        return with(verification, List.of());
+    /** Returns the manifest as listings show it, without the tables and the configuration. */
+    public Backup summary() {
+        return with(verification, List.of(), null);
     }
 }

@@ -94,7 +94,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
 
     private Optional<Backup> tryReadManifest(Path manifest) {
         try {
-            return Optional.of(Backup.parse(Files.readAllBytes(manifest)).withoutTables())
+            return Optional.of(Backup.parse(Files.readAllBytes(manifest)).summary())
                     .filter(backup -> Files.exists(file(backup)));
         } catch (IOException e) {
             log.warn("skipping the unreadable backup manifest {}: {}", manifest, FailureText.of(e));

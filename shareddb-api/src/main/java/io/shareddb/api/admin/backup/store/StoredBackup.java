@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
 /**
  * A backup and the stores that hold it.
  *
- * @param backup the manifest, without its table checksums
+ * @param backup the {@linkplain Backup#summary summary} of the manifest
  * @param stores at least one store, the nearest first
  */
 public record StoredBackup(Backup backup, List<BackupStore> stores) {
@@ -23,7 +23,7 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
         T execute(BackupStore store) throws IOException;
     }
 
-    /** Reads the full manifest, including its table checksums. */
+    /** Reads the full manifest, including its table checksums and its configuration. */
     public Backup manifest() throws IOException {
         return tryEachStore(store -> store.manifest(backup.id()));
     }

@@ -225,7 +225,7 @@ public final class TargetStore implements BackupStore {
             if (Backup.isId(id)) {
                 try {
                     Backup cached = manifestCache.get(id + entry.version());
-                    all.put(id + entry.version(), cached == null ? manifest(id).withoutTables() : cached);
+                    all.put(id + entry.version(), cached == null ? manifest(id).summary() : cached);
                 } catch (JsonProcessingException | DumpException e) {
                     problems.accept(name() + entry.name() + " is damaged or has another BACKUP_KEY");
                 } catch (NoSuchFileException e) {

@@ -86,7 +86,7 @@ paths:
   /v1/backups/{id}:
     parameters: [{$ref: "#/components/parameters/BackupId"}]
     get:
-      summary: Get the manifest of a backup, including its tables
+      summary: Get the manifest of a backup, including its tables and its configuration
       operationId: getBackup
       x-scope: admin
       responses:
@@ -172,6 +172,15 @@ components:
             at: {type: [string, "null"]}
             reason: {type: [string, "null"]}
             needsDatabase: {type: boolean, description: Present and true if an uploaded dump lacks the name of its database.}
+        configuration:
+          type: object
+          description: The settings that were changed for all nodes. Absent in lists and for an uploaded dump.
+          properties:
+            node: {type: object, additionalProperties: {type: string}, description: The live settings of the nodes.}
+            engine: {type: object, additionalProperties: {type: string}, description: The stored engine settings.}
+            replicated: {type: object, additionalProperties: {type: string}, description: The engine settings in the data.}
+            overridden: {type: object, additionalProperties: {type: string}, description: The startup values that they override.}
+            withheld: {type: array, items: {type: string}, description: The settings that were omitted as secrets.}
         tables:
           type: array
           description: Empty in lists.

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup.archive;
 
+import io.shareddb.api.admin.settings.Configuration;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.TestCodecs;
@@ -32,6 +33,7 @@ final class FakeArchiveHost implements ArchiveHost {
     BackupCodec codec = TestCodecs.of("");
     Membership membership;
     Optional<String> knownTarget = Optional.empty();
+    Configuration configuration = Configuration.NONE;
     boolean leader = true;
     boolean backupRunning;
     boolean readyForBackup = true;
@@ -143,6 +145,11 @@ final class FakeArchiveHost implements ArchiveHost {
     @Override
     public Optional<String> knownTarget() {
         return knownTarget;
+    }
+
+    @Override
+    public Configuration configuration() {
+        return configuration;
     }
 
     @Override

@@ -57,7 +57,8 @@ record FakeBackup(Backup manifest, ByteArrayOutputStream file) {
                         "node1",
                         "admin",
                         Backup.Verification.NONE,
-                        List.of()),
+                        List.of(),
+                        node.configuration()),
                 file);
     }
 

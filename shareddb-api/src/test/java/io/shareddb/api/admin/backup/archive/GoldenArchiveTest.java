@@ -49,6 +49,10 @@ class GoldenArchiveTest {
         });
 
         assertThat(point).extracting("cluster", "generation", "seq").containsExactly("original", 1, 2L);
+        assertThat(source.settings(new RequestedState.Latest(), point, reason -> {})
+                        .caveat()
+                        .orElseThrow())
+                .contains("has no settings");
         assertThat(installed).containsExactly("backup of 0", "log to a-2");
         assertThat(new ArchiveStore(objects, codec).head(1).owner())
                 .extracting("cluster", "family")

@@ -59,6 +59,7 @@ class BackupTest {
                 "node1",
                 "admin",
                 Backup.Verification.NONE,
-                List.of());
+                List.of(),
+                null);
     }
 }

@@ -26,7 +26,7 @@ class GoldenBackupTest {
 
         Backup backup = store.manifest(id);
 
-        assertThat(store.list()).contains(backup.withoutTables());
+        assertThat(store.list()).contains(backup.summary());
         assertThat(backup.file()).isEqualTo(id + suffix);
         assertThat(backup.lastSeq()).isEqualTo(42);
         assertThat(backup.mark()).isEqualTo(new LogMark(50, 0xabc));

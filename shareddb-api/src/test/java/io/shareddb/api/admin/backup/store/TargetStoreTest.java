@@ -37,7 +37,8 @@ class TargetStoreTest {
             "node1",
             "admin",
             Backup.Verification.NONE,
-            List.of());
+            List.of(),
+            null);
     private final Path directory;
     private final TargetStore store;
 

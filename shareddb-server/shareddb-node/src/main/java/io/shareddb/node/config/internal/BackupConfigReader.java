@@ -69,7 +69,9 @@ final class BackupConfigReader {
                 .filter(setting -> source.isPresent() && reader.isSet(setting))
                 .forEach(setting -> reader.addProblem(setting, "no value, since REBUILD_FROM is set"));
         boolean acceptsRecomputed = reader.flag(Setting.REBUILD_ACCEPT_RECOMPUTED);
-        return source.flatMap(store -> at.map(state -> new RebuildConfig(store, state, acceptsRecomputed)));
+        boolean restoresSettings = reader.flag(Setting.REBUILD_SETTINGS);
+        return source.flatMap(
+                store -> at.map(state -> new RebuildConfig(store, state, acceptsRecomputed, restoresSettings)));
     }
 
     private static BackupSchedule schedule(SettingReader reader) {
