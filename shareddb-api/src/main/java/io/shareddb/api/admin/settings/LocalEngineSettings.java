@@ -84,6 +84,11 @@ public final class LocalEngineSettings {
         return all;
     }
 
+    /** Returns the values that the engine replicates with its data. Does not block. */
+    public Map<String, String> replicatedValues() {
+        return replicated;
+    }
+
     /** Returns the engine's configurator if the engine is in service. */
     Optional<EngineConfigurator> configurator() {
         return role().filter(view -> view.readable() || view.writable())

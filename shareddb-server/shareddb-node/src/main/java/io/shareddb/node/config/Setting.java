@@ -446,6 +446,11 @@ public enum Setting {
             "latest",
             "The state that REBUILD_FROM rebuilds: latest, a time such as 2026-12-01T10:00Z, a sequence number or"
                     + " the ID of a backup."),
+    REBUILD_SETTINGS(
+            Group.BACKUPS,
+            "true",
+            "Whether a rebuild brings back the lost cluster's live settings and engine settings. The global variables"
+                    + " that MariaDB and MySQL replicate always return with the data."),
     REBUILD_ACCEPT_RECOMPUTED(
             Group.BACKUPS,
             "false",

@@ -109,6 +109,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CurrentMember member = new CurrentMember();
     private final LocalNode local;
+    private final RestoredSettings restoredSettings;
     private final Member self;
     private final FileStateStore store;
     private final CertificateWatcher certificates;
@@ -154,6 +155,7 @@ public final class NodeRuntime implements AutoCloseable {
             config = settings.current();
             allowList = AddressAllowList.of(config.access().allowedClients());
             local = LocalNode.open(store, config.nodeName());
+            restoredSettings = new RestoredSettings(settings, local);
             self = self(
                     config,
                     local,
@@ -377,7 +379,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private ClientAddresses clientAddresses() {
-        ClientAddresses current = address -> allowList.allows(address);
+        ClientAddresses current = address ->
+                (address.isLoopbackAddress() || !restoredSettings.isPending()) && allowList.allows(address);
         return config.access()
                 .flux()
                 .map(application -> current.or(Peers.clients(application, closer)))
@@ -422,6 +425,7 @@ public final class NodeRuntime implements AutoCloseable {
             Membership membership = bootstrap.form(
                     reason -> member.setWaitReason(engineProbe.statusReason().orElse(reason)));
             engineProbe.close();
+            restoredSettings.apply(membership, management.monitor());
             if (!isWitness()) {
                 engineFactory.rebuildIfPlanned(membership, local, store, progress -> rebuildProgress = progress);
                 rebuildProgress = "";
