@@ -1,5 +1,8 @@
 package io.shareddb.server.endtoend;
 
+import java.time.Duration;
+import io.shareddb.proxy.mysql.listener.StatementResult;
+import io.shareddb.junit.internal.Poll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -173,6 +176,50 @@ class EmbeddedProxyIT {
             assertThat(executions)
                     .map(statement -> statement.database() + ": " + statement.sql())
                     .containsExactly("shop: SELECT ? + 1", "shop: SELECT ? + 1");
+        }
+    }
+
+    @Test
+    void listenerGetsTheOutcomeAndTheDurationOfEachStatement() throws Exception {
+        List<String> outcomes = new CopyOnWriteArrayList<>();
+        List<Duration> durations = new CopyOnWriteArrayList<>();
+        StatementListener listener = new StatementListener() {
+            @Override
+            public Decision onStatement(ClientStatement statement) {
+                return statement.sql().contains("refused") ? Decision.refuse("no") : Decision.allow();
+            }
+
+            @Override
+            public void onResult(ClientStatement statement, StatementResult result) {
+                if (statement.sql().startsWith("DO ")) {
+                    durations.add(result.duration());
+                    outcomes.add(
+                            switch (result.outcome()) {
+                                case StatementResult.Succeeded _ -> "ok";
+                                case StatementResult.Failed failed -> String.valueOf(failed.code());
+                                case StatementResult.Unknown _ -> "unknown";
+                            });
+                }
+            }
+        };
+        try (MySqlProxy proxy = builder().listener(listener).start();
+                Connection client = connect(proxy, "&useServerPrepStmts=true&emulateUnsupportedPstmts=false")) {
+            execute(client, "DO SLEEP(0.05)");
+            assertThatThrownBy(() -> execute(client, "DO no_column")).isInstanceOf(SQLException.class);
+            assertThatThrownBy(() -> execute(client, "DO refused")).isInstanceOf(SQLException.class);
+            execute(client, "DO 1" + LONG_COMMENT);
+            assertThatThrownBy(() -> execute(client, "DO refused" + LONG_COMMENT))
+                    .isInstanceOf(SQLException.class);
+            assertThatThrownBy(() -> client.prepareStatement("DO (").close()).isInstanceOf(SQLException.class);
+            try (PreparedStatement prepared = client.prepareStatement("DO 2")) {
+                prepared.execute();
+            }
+            client.setNetworkTimeout(Runnable::run, 100);
+            assertThatThrownBy(() -> execute(client, "DO SLEEP(5)")).isInstanceOf(SQLException.class);
+
+            Poll.until("the listener has all results", Duration.ofSeconds(30), () -> outcomes.size() >= 8);
+            assertThat(outcomes).containsExactly("ok", "1054", "1235", "ok", "1235", "1064", "ok", "unknown");
+            assertThat(durations.getFirst()).isGreaterThan(Duration.ofMillis(40));
         }
     }
 

@@ -87,6 +87,7 @@ public final class ClientConnection {
     private boolean heldPartSent;
     private boolean muted;
     private @Nullable ErrPacket mutedError;
+    private @Nullable ErrPacket sentError;
 
     public ClientConnection(Channel channel, CommandStream commands, Listener listener, LongSupplier nanoTime) {
         this.channel = channel;
@@ -209,6 +210,20 @@ public final class ClientConnection {
         }
     }
 
+    /** Records that the client receives an engine's {@code error}. */
+    public void onErrorRelayed(ErrPacket error) {
+        sentError = error;
+    }
+
+    /** Returns the last error that the client was sent since {@link #clearSentError}. */
+    public @Nullable ErrPacket sentError() {
+        return sentError;
+    }
+
+    public void clearSentError() {
+        sentError = null;
+    }
+
     /** Queues packets of an engine's response. This method owns {@code packets}. */
     public void relay(ByteBuf packets) {
         if (muted) {
@@ -265,6 +280,7 @@ public final class ClientConnection {
             return;
         }
         discardHeld();
+        sentError = payload instanceof ErrPacket error ? error : null;
         if (peer && payload.equals(ProxyErrors.notLeader())) {
             writePacket(new HandoverPacket(listener.handover()), sequenceId);
         }

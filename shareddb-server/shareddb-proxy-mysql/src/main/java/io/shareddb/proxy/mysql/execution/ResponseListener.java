@@ -464,6 +464,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
             backend.spoilDiagnostics();
             return false;
         }
+        session.client().onErrorRelayed(error);
         trackInsertId(false, true);
         // A routine or a block can raise any error after it has changed the session.
         if (nothingForwarded

@@ -21,4 +21,11 @@ public interface StatementListener {
      * the server has prepared, with its placeholders, or empty if it exceeds 1 MB.
      */
     default void onExecute(ClientStatement statement) {}
+
+    /**
+     * Observes the end of each query and of each execution of a prepared statement, also after a refusal. A preparation
+     * is reported only if it fails. The {@code statement} is the one that {@link #onStatement} or {@link #onExecute}
+     * has received, except that a text of more than 1 MB is cut off there.
+     */
+    default void onResult(ClientStatement statement, StatementResult result) {}
 }

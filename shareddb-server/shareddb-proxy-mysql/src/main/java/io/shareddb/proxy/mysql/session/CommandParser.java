@@ -77,6 +77,7 @@ final class CommandParser {
     private final Session session;
     private final ClassificationCache classifications;
     private final StatementRecorder recorder;
+    private final ResultReporter results;
     private final ProxyStatements proxyStatements;
     private final KillHandler killHandler;
     private final SessionQueries sessionQueries;
@@ -86,6 +87,7 @@ final class CommandParser {
             Session session,
             ClassificationCache classifications,
             StatementRecorder recorder,
+            ResultReporter results,
             KillHandler killHandler,
             ProxyStatements proxyStatements,
             SessionQueries sessionQueries,
@@ -93,6 +95,7 @@ final class CommandParser {
         this.session = session;
         this.classifications = classifications;
         this.recorder = recorder;
+        this.results = results;
         this.killHandler = killHandler;
         this.proxyStatements = proxyStatements;
         this.sessionQueries = sessionQueries;
@@ -142,13 +145,9 @@ final class CommandParser {
         };
     }
 
-    private Optional<ListenerCall> listenerCall() {
-        return session.clusterAccess().statementListener().map(listener -> ListenerCall.of(listener, session));
-    }
-
     /** Applies the decision of an embedder's listener, and lets {@code planner} take the resulting packet. */
     private Plan askListener(ByteBuf packet, boolean prepared, Function<ByteBuf, Plan> planner) {
-        Optional<ListenerCall> call = listenerCall();
+        Optional<ListenerCall> call = results.begin();
         Optional<String> text = call.flatMap(any -> StatementText.of(packet, HEADER_BYTES, session.capabilities()));
         if (text.isEmpty()) {
             return planner.apply(packet);
@@ -430,7 +429,7 @@ final class CommandParser {
         if (prepared == null) {
             return reject(packet, ProxyErrors.unknownPrepared(id, "mysqld_stmt_execute"));
         }
-        listenerCall().ifPresent(call -> call.reportExecution(prepared.text()));
+        results.begin().ifPresent(call -> call.reportExecution(prepared.text()));
         trackCursor(command, packet, HEADER_BYTES);
         boolean includesTypes = prepared.recordTypes(command, packet, HEADER_BYTES);
         ClientCommand request = new ClientCommand(
@@ -557,7 +556,7 @@ final class CommandParser {
                             ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"),
                             prepared == null ? Plan.Reject.Mode.WHEN_RECEIVED : Plan.Reject.Mode.AND_CLOSE);
                 }
-                listenerCall().ifPresent(call -> call.reportExecution(prepared.text()));
+                results.begin().ifPresent(call -> call.reportExecution(prepared.text()));
                 trackCursor(command, head, 0);
                 ClientCommand request = new ClientCommand(command, prepared.statement(), ResponseType.EXECUTION, null)
                         .withPrepared(prepared)
@@ -590,7 +589,7 @@ final class CommandParser {
                 .lastKnown()
                 .filter(any -> !isRowReplay(prefix.get()))
                 .map(engine -> engine.flavor().statements());
-        Optional<ListenerCall> call = listenerCall();
+        Optional<ListenerCall> call = results.begin();
         LongStatementCheck check = new LongStatementCheck(
                 policy,
                 session.state().characterSet(),

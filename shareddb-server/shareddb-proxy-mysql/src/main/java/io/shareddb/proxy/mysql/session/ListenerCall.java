@@ -1,5 +1,8 @@
 package io.shareddb.proxy.mysql.session;
 
+import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import io.shareddb.proxy.mysql.listener.StatementResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -21,21 +24,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call of an embedder's listener, with a copy of the session's data, so that any thread can make it. All texts
- * outside the listener have one character for each byte.
+ * The calls of an embedder's listener for one command, with a copy of the session's data, so that any thread can make
+ * them. All texts outside the listener have one character for each byte.
  */
-record ListenerCall(
-        StatementListener listener, CharacterSet charset, long sessionId, String clientAddress, String database) {
+final class ListenerCall {
     private static final Logger log = LoggerFactory.getLogger(ListenerCall.class);
     private static final int ESCAPED_BYTES = 0xdc00;
 
-    static ListenerCall of(StatementListener listener, Session session) {
-        return new ListenerCall(
-                listener,
-                session.state().characterSet(),
-                session.id(),
-                session.clientAddress(),
-                session.state().variables().database());
+    private final StatementListener listener;
+    private final CharacterSet charset;
+    private final long sessionId;
+    private final String clientAddress;
+    private final String database;
+    private final long startNanos = System.nanoTime();
+    private volatile @Nullable Announced announced; // Another thread checks a long statement.
+
+    /** The statement that the listener has received, and whether the command only prepares it. */
+    private record Announced(ClientStatement statement, boolean preparation) {}
+
+    ListenerCall(StatementListener listener, Session session) {
+        this.listener = listener;
+        this.charset = session.state().characterSet();
+        this.sessionId = session.id();
+        this.clientAddress = session.clientAddress();
+        this.database = session.state().variables().database();
     }
 
     /**
@@ -45,6 +57,7 @@ record ListenerCall(
      */
     String decide(String text, boolean prepared) {
         ClientStatement statement = describe(text, prepared);
+        announced = new Announced(shorten(statement), prepared);
         Decision decision;
         try {
             decision = Objects.requireNonNull(listener.onStatement(statement), "decision");
@@ -81,11 +94,35 @@ record ListenerCall(
     }
 
     void reportExecution(String text) {
+        ClientStatement statement = describe(text, true);
+        announced = new Announced(statement, false);
         try {
-            listener.onExecute(describe(text, true));
+            listener.onExecute(statement);
         } catch (Throwable e) {
             log.warn("the statement listener failed in session {}", sessionId, e);
         }
+    }
+
+    void reportResult(StatementResult.Outcome outcome) {
+        Announced ended = announced;
+        if (ended == null || (ended.preparation() && outcome instanceof StatementResult.Succeeded)) {
+            return;
+        }
+        try {
+            listener.onResult(
+                    ended.statement(), new StatementResult(outcome, Duration.ofNanos(System.nanoTime() - startNanos)));
+        } catch (Throwable e) {
+            log.warn("the statement listener failed in session {}", sessionId, e);
+        }
+    }
+
+    /** Keeps a running statement from holding a copy of its whole text. */
+    private ClientStatement shorten(ClientStatement statement) {
+        if (statement.sql().length() <= CommandStream.MAX_BUFFERED_BYTES) {
+            return statement;
+        }
+        String start = statement.sql().substring(0, CommandStream.MAX_BUFFERED_BYTES);
+        return new ClientStatement(start, statement.prepared(), sessionId, clientAddress, database);
     }
 
     private static SqlException refusal(String subject, String reason) {

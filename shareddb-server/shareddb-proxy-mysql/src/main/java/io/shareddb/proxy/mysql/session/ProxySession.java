@@ -66,6 +66,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     private final IdleTimeout idleTimeout;
     private final SessionStarter starter;
     private final CommandParser parser;
+    private final ResultReporter results;
     private final KillHandler killHandler;
     private final BinlogCommands binlogCommands;
     private final Authentication auth;
@@ -116,10 +117,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         this.killHandler = new KillHandler(session, sessions, queries, auth.accounts());
         this.binlogCommands =
                 new BinlogCommands(session, auth.accounts(), factory.binlogReaders::start, starter::beginDump);
+        this.results = new ResultReporter(session);
         this.parser = new CommandParser(
                 session,
                 factory.classifications,
                 executor.recorder(),
+                results,
                 killHandler,
                 new ProxyStatements(session, sessions, queries, factory.binlogReaders.lookups()),
                 new SessionQueries(session, sessions, queries, killHandler),
@@ -220,6 +223,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     private final class Lifecycle implements ClientConnection.Listener {
         @Override
         public void commandAnswered() {
+            results.onAnswered();
             executor.commandAnswered();
             idleTimeout.onResponseSent();
             client.expectCommand();
@@ -248,6 +252,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
         @Override
         public void closed() {
+            results.onClosed();
             boolean reusable = executor.areBackendsReusable();
             sessions.remove(handle);
             idleTimeout.close();
