@@ -304,6 +304,32 @@ public final class EndpointHandler implements HttpHandler {
         throw new IllegalStateException(request.path() + " cannot be forwarded");
     }
 
+    /**
+     * Handles a request of the program that embeds this node, and notifies the listener. Blocks. The endpoint must be
+     * one that any node can handle.
+     *
+     * @throws ProblemException if the request is rejected
+     */
+    public ForwardedResponse handleEmbedded(ForwardedRequest request) throws Exception {
+        Endpoint endpoint =
+                endpoints.find(request.method(), request.path()).orElseThrow().endpoint();
+        Problem problem = Problem.internal("the request failed");
+        try {
+            ForwardedResponse response = handle(request);
+            problem = problemOf(Response.of(response));
+            if (problem != null) {
+                throw new ProblemException(problem);
+            }
+            return response;
+        } catch (ProblemException e) {
+            problem = e.problem();
+            throw e;
+        } finally {
+            String line = request.method() + " " + request.path();
+            listener.onRequestHandled(request.caller(), "Java API", endpoint, line, request.body(), "", problem);
+        }
+    }
+
     private static Map<String, String> query(HttpServerExchange exchange) {
         Map<String, String> query = new HashMap<>();
         for (Map.Entry<String, Deque<String>> parameter :

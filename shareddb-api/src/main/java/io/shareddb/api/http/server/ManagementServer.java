@@ -169,6 +169,11 @@ public final class ManagementServer implements AutoCloseable {
         return endpoints.handle(request);
     }
 
+    /** See {@link EndpointHandler#handleEmbedded}. */
+    public ForwardedResponse handleEmbedded(ForwardedRequest request) throws Exception {
+        return endpoints.handleEmbedded(request);
+    }
+
     private boolean isLive() {
         return service.status().state() != NodeState.STOPPED;
     }

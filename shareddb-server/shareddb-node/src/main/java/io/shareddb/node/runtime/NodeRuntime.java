@@ -594,6 +594,11 @@ public final class NodeRuntime implements AutoCloseable {
         return view.role();
     }
 
+    /** Returns the management API, for the program that embeds this node. */
+    public ManagementApi management() {
+        return management;
+    }
+
     /** Returns the port for clients, which opens when the node has started; see {@link #awaitReady}. */
     public int clientPort() {
         return proxy.endpoint().port();
