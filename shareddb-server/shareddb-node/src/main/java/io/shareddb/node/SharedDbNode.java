@@ -1,5 +1,14 @@
 package io.shareddb.node;
 
+import javax.sql.DataSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.shareddb.node.config.internal.AccessConfig;
+import io.shareddb.node.management.ManagementApi;
+import io.shareddb.api.admin.monitor.ClusterView;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.cluster.repair.RestartRequiredException;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
@@ -30,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * try (SharedDbNode node = SharedDbNode.builder().dataDirectory(Path.of("data")).password("secret").start()) {
  *     node.awaitReady(Duration.ofMinutes(1));
- *     Connection connection = DriverManager.getConnection(node.jdbcUrl(), "root", "secret");
+ *     Connection connection = node.dataSource().getConnection();
  * }
  * }</pre>
  *
@@ -42,6 +51,8 @@ public final class SharedDbNode implements AutoCloseable {
     private static final int MAX_PENDING_CALLBACKS = 1_000;
 
     private final NodeRuntime runtime;
+    private final AccessConfig access;
+    private final NodeOperations operations = new NodeOperations(this::handle);
     private final CompletionStage<Throwable> failure;
     private final ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
             0,
@@ -65,6 +76,7 @@ public final class SharedDbNode implements AutoCloseable {
     }
 
     private SharedDbNode(NodeConfig config) throws IOException {
+        access = config.access();
         runtime = NodeRuntime.start(config, view -> changeRole(roleOf(view)));
         // A callback that closes the node must not run on a thread that the shutdown needs or interrupts.
         failure =
@@ -105,6 +117,101 @@ public final class SharedDbNode implements AutoCloseable {
      */
     public String jdbcUrl() {
         return runtime.jdbcUrl();
+    }
+
+    /**
+     * Returns an unpooled data source for {@link #jdbcUrl}, which logs in as {@link Setting#DB_USER} with the builder's
+     * password. Its connections fail until the node is {@linkplain #awaitReady ready}.
+     *
+     * @throws UnsupportedOperationException if the engine family has no JDBC driver
+     */
+    public DataSource dataSource() {
+        return dataSource(access.user(), access.password().value());
+    }
+
+    /** Returns a data source like {@link #dataSource()} for another account, such as one with fewer privileges. */
+    public DataSource dataSource(String user, String password) {
+        return new NodeDataSource(jdbcUrl(), user, password);
+    }
+
+    /**
+     * Returns the state of the whole cluster, as this node last saw it. Does not wait for other nodes.
+     *
+     * @throws IllegalStateException if this node is closed
+     */
+    public ClusterStatus status() {
+        ClusterView view = management().monitor().view();
+        ClusterStatus.Health health = switch (view.health().level()) {
+            case "ok" -> ClusterStatus.Health.OK;
+            case "warn" -> ClusterStatus.Health.WARNING;
+            default -> ClusterStatus.Health.ERROR;
+        };
+        return new ClusterStatus(
+                health,
+                view.health().sentence(),
+                view.answeredBy(),
+                Optional.ofNullable(view.leader()),
+                Long.parseLong(view.committedSeq()),
+                view.quorum().canLose(),
+                view.nodes().stream().map(SharedDbNode::describe).toList());
+    }
+
+    private static ClusterStatus.Node describe(NodeView node) {
+        boolean follows = node.hasState(NodeState.FOLLOWING) || node.hasState(NodeState.STALLED);
+        Long lag = node.lagTransactions();
+        return new ClusterStatus.Node(
+                node.id(),
+                node.leads() ? Role.LEADER : follows ? Role.FOLLOWER : Role.NONE,
+                node.reachable(),
+                node.healthy(),
+                node.reason(),
+                lag == null ? OptionalLong.empty() : OptionalLong.of(lag));
+    }
+
+    /**
+     * Moves the leadership to the best follower, whichever node leads, and waits until that follower accepts writes.
+     * The operation continues after a timeout or an interrupt.
+     *
+     * @return the name of the new leader
+     * @throws OperationFailedException if no follower can take over, or if open transactions do not end in time
+     * @throws IllegalStateException if this node is closed
+     */
+    public String switchover(Duration timeout) throws OperationFailedException, InterruptedException, TimeoutException {
+        return operations.switchover("", timeout);
+    }
+
+    /** Works like {@link #switchover(Duration)}, but moves the leadership to the member with the given name. */
+    public String switchover(String node, Duration timeout)
+            throws OperationFailedException, InterruptedException, TimeoutException {
+        if (node.isEmpty()) {
+            throw new IllegalArgumentException("node: empty (expected: the name of a member)");
+        }
+        return operations.switchover(node, timeout);
+    }
+
+    /**
+     * Backs up all databases while writes continue, and waits until the backup is stored, also in any
+     * {@link Setting#BACKUP_TARGET}. A follower does the work if one is ready. The operation continues after a timeout
+     * or an interrupt.
+     *
+     * @param name a label of at most 100 characters, which need not be unique
+     * @throws OperationFailedException if no node can create the backup, or if it fails
+     * @throws IllegalStateException if this node is closed
+     */
+    public BackupInfo backUp(String name, Duration timeout)
+            throws OperationFailedException, InterruptedException, TimeoutException {
+        return operations.backUp(name, timeout);
+    }
+
+    private ForwardedResponse handle(ForwardedRequest request) throws Exception {
+        return management().server().handleEmbedded(request);
+    }
+
+    private ManagementApi management() {
+        if (callbacks.isShutdown()) {
+            throw new IllegalStateException("the node is closed");
+        }
+        return runtime.management();
     }
 
     /**

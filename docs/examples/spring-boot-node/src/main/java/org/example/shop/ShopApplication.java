@@ -47,13 +47,11 @@ public class ShopApplication {
 
     /** The pool always connects to this instance's node, which forwards to the leader. */
     @Bean
-    HikariDataSource dataSource(SharedDbNode node, @Value("${node.password}") String password)
-            throws InterruptedException, TimeoutException {
+    HikariDataSource dataSource(SharedDbNode node) throws InterruptedException, TimeoutException {
         node.awaitReady(Duration.ofMinutes(2));
+        log.info("the node is ready: {}", node.status().summary());
         HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl(node.jdbcUrl());
-        pool.setUsername("postgres");
-        pool.setPassword(password);
+        pool.setDataSource(node.dataSource());
         return pool;
     }
 }

@@ -35,7 +35,7 @@ class FailoverTest {
     Path directory;
 
     @Test
-    void ordersSurviveTheLossOfTheLeader() {
+    void ordersSurviveTheLossOfTheLeader() throws Exception {
         // The instances start in parallel, because each one waits for the cluster.
         CompletableFuture.allOf(IntStream.of(14440, 14450, 14460)
                         .mapToObj(port -> CompletableFuture.runAsync(() -> start(port), NEW_THREAD))
@@ -44,6 +44,8 @@ class FailoverTest {
                 .join();
         ConfigurableApplicationContext leader = awaitLeader();
         leader.getBean(Orders.class).place(1, "lamp");
+        SharedDbNode node = leader.getBean(SharedDbNode.class);
+        assertThat(node.backUp("before-failover", TIMEOUT).seq()).isPositive();
 
         instances.remove(leader);
         leader.close();

@@ -1,5 +1,9 @@
 package io.shareddb.server.endtoend;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.shareddb.node.BackupInfo;
+import io.shareddb.node.ClusterStatus;
+import io.shareddb.node.OperationFailedException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.mysql.EngineUnderTest;
@@ -108,6 +112,42 @@ class EmbeddedIT {
         assertThat(DriverManager.getLoginTimeout())
                 .as("the JVM-wide login timeout")
                 .isZero();
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void programAdministersItsCluster() throws Exception {
+        int port = FreePorts.allocate(8);
+        Duration timeout = Duration.ofMinutes(1);
+        try (SharedDbNode one = startNode("one", port, port);
+                SharedDbNode two = startNode("two", port + 4, port)) {
+            one.awaitReady(Duration.ofMinutes(3));
+            two.awaitReady(Duration.ofMinutes(3));
+            Poll.until(
+                    "a follower could take over",
+                    timeout,
+                    () -> one.status().nodes().stream().allMatch(ClusterStatus.Node::healthy));
+            try (Connection connection = two.dataSource().getConnection();
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE TABLE t (v INT PRIMARY KEY)");
+            }
+            assertThatThrownBy(() -> one.dataSource("root", "wrong").getConnection())
+                    .hasMessageContaining("Access denied");
+
+            String follower = one.status().leader().orElseThrow().equals("one") ? "two" : "one";
+            assertThat(one.switchover(follower, timeout)).isEqualTo(follower);
+            assertThat(one.status().leader()).contains(follower);
+            assertThatThrownBy(() -> one.switchover("three", timeout))
+                    .isInstanceOfSatisfying(
+                            OperationFailedException.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo("no-such-node"));
+
+            for (SharedDbNode node : List.of(one, two)) { // The leader delegates the work.
+                BackupInfo backup = node.backUp("nightly", timeout);
+                assertThat(backup.seq()).isPositive();
+                assertThat(backup.locations()).hasSize(1);
+            }
+        }
     }
 
     private static void awaitLeasedRead(SharedDbNode node) throws SQLException {

@@ -3,10 +3,10 @@ package io.shareddb.server.examples;
 import io.shareddb.node.SharedDbNode;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
+import javax.sql.DataSource;
 
 /** Runs a node inside a Java program, as a single-node cluster with its own engine. */
 public final class EmbeddedNode {
@@ -20,12 +20,12 @@ public final class EmbeddedNode {
                 .ports(firstPort, firstPort + 1, firstPort + 2)
                 .start()) {
             node.awaitReady(Duration.ofMinutes(2));
-            return query(node.jdbcUrl());
+            return query(node.dataSource());
         }
     }
 
-    private static String query(String url) throws Exception {
-        try (Connection connection = DriverManager.getConnection(url, "root", "secret");
+    private static String query(DataSource database) throws Exception {
+        try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE shop");
             statement.execute("CREATE TABLE shop.greeting (text VARCHAR(100))");
