@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql;
 
+import com.zaxxer.hikari.SQLExceptionOverride;
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.mysql.cj.jdbc.MysqlDataSource;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
@@ -51,7 +53,7 @@ public final class AdminPoolFactory implements DataSourceFactory {
 
     @Override
     public Connections open(String host, int port, Credentials account) {
-        return new Pool(new ClosablePool(configure(host, port, account)));
+        return new Pool(ClosablePool.open(configure(host, port, account)));
     }
 
     @Override
@@ -61,7 +63,7 @@ public final class AdminPoolFactory implements DataSourceFactory {
         config.setIdleTimeout(0);
         config.setMaxLifetime(0);
         config.setKeepaliveTime(KEEPALIVE_INTERVAL.toMillis());
-        return new Pool(new ClosablePool(config));
+        return new Pool(ClosablePool.open(config));
     }
 
     private HikariConfig configure(String host, int port, Credentials account) {
@@ -112,20 +114,47 @@ public final class AdminPoolFactory implements DataSourceFactory {
     /**
      * A pool that can be closed while its connections are in use. HikariCP aborts such connections and then throws a
      * {@code NullPointerException} when their users close them. This pool throws an {@link SQLException} instead, as
-     * for a lost engine.
+     * for a lost engine. It also evicts an aborted connection at once. HikariCP would reuse that connection until it
+     * fails, and then log a stack trace.
      */
     private static final class ClosablePool extends HikariDataSource {
-        ClosablePool(HikariConfig config) {
+        private final AtomicBoolean closing;
+
+        private ClosablePool(HikariConfig config, AtomicBoolean closing) {
             super(config);
+            this.closing = closing;
+        }
+
+        static ClosablePool open(HikariConfig config) {
+            AtomicBoolean closing = new AtomicBoolean();
+            config.setExceptionOverride(new QuietWhenClosing(closing));
+            return new ClosablePool(config, closing);
+        }
+
+        @Override
+        public void close() {
+            closing.set(true);
+            super.close();
         }
 
         @Override
         public Connection getConnection() throws SQLException {
             Connection pooled = super.getConnection();
+            AtomicBoolean evicted = new AtomicBoolean();
             return (Connection) Proxy.newProxyInstance(
                     AdminPoolFactory.class.getClassLoader(),
                     new Class<?>[] {Connection.class},
-                    (proxy, method, arguments) -> invoke(pooled, method, arguments));
+                    (proxy, method, arguments) -> switch (method.getName()) {
+                        case "abort" -> {
+                            if (evicted.compareAndSet(false, true)) {
+                                var _ = invoke(pooled, method, arguments);
+                                evictConnection(pooled);
+                            }
+                            yield null;
+                        }
+                        case "close" -> evicted.get() ? null : invoke(pooled, method, arguments);
+                        default -> invoke(pooled, method, arguments);
+                    });
         }
 
         private Object invoke(Connection pooled, Method method, Object[] arguments) throws Throwable {
@@ -137,6 +166,16 @@ public final class AdminPoolFactory implements DataSourceFactory {
                 }
                 throw Objects.requireNonNullElse(e.getCause(), e);
             }
+        }
+    }
+
+    /** Keeps HikariCP from logging the failures of the connections that a closing pool has aborted. */
+    private record QuietWhenClosing(AtomicBoolean closing) implements SQLExceptionOverride {
+        @java.lang.Override
+        public SQLExceptionOverride.Override adjudicate(SQLException failure) {
+            return closing.get()
+                    ? SQLExceptionOverride.Override.DO_NOT_EVICT
+                    : SQLExceptionOverride.Override.CONTINUE_EVICT;
         }
     }
 

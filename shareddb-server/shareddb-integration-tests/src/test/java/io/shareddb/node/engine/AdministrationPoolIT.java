@@ -1,5 +1,10 @@
 package io.shareddb.node.engine;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -32,6 +37,37 @@ class AdministrationPoolIT {
             HikariPoolMXBean state =
                     pool.dataSource().unwrap(HikariDataSource.class).getHikariPoolMXBean();
             Poll.until("the pool is full", Duration.ofMinutes(1), () -> state.getIdleConnections() == 8);
+        }
+    }
+
+    @Test
+    void discardedSessionAndClosedPoolLogNoStackTrace(TestCluster cluster) {
+        Logger hikari = (Logger) LoggerFactory.getLogger("com.zaxxer.hikari.pool.ProxyConnection");
+        Level level = hikari.getLevel();
+        ListAppender<ILoggingEvent> messages = new ListAppender<>();
+        messages.start();
+        hikari.addAppender(messages);
+        hikari.setLevel(Level.WARN); // An embedding program does not silence this logger.
+        Credentials account = new Credentials(cluster.user(), cluster.password());
+        try {
+            AdminSession running;
+            try (DataSourceFactory.Connections pool =
+                    new AdminPoolFactory().open("127.0.0.1", cluster.leader().enginePort(), account)) {
+                for (int round = 0; round < 10; round++) { // The pool has eight connections.
+                    try (AdminSession session = AdminSession.open(pool.dataSource())) {
+                        assertThat(session.value("SELECT @changed IS NULL")).isEqualTo("1");
+                        session.execute("SET @changed = 1");
+                        session.discardOnClose();
+                    }
+                }
+                running = AdminSession.open(pool.dataSource());
+            }
+
+            assertThat(catchThrowable(() -> running.execute("DO 0"))).isInstanceOf(EngineException.class);
+            assertThat(messages.list).isEmpty();
+        } finally {
+            hikari.detachAppender(messages);
+            hikari.setLevel(level);
         }
     }
 

@@ -175,24 +175,11 @@ public final class AdminSession implements AutoCloseable {
                 e);
     }
 
-    /**
-     * Provokes a failure on the aborted connection. Pools detect a dead connection only when it fails in use, and would
-     * reuse it until then.
-     */
-    private void evictFromPool() {
-        try (Statement statement = createStatement()) {
-            statement.execute("DO 0");
-        } catch (SQLException e) {
-            discard = true; // This failure is expected.
-        }
-    }
-
     @Override
     public void close() {
         try {
             if (discard) {
                 connection.abort(Runnable::run);
-                evictFromPool();
             }
             connection.close();
         } catch (SQLException e) {
