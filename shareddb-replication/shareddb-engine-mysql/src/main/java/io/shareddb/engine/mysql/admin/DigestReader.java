@@ -51,7 +51,8 @@ public final class DigestReader {
             String account = AdminSession.text(row, "name");
             List<String> grants = new ArrayList<>();
             session.rows("SHOW GRANTS FOR " + account)
-                    .forEach(grant -> grants.add(grant.values().toString()));
+                    .forEach(grant -> grants.add(
+                            DefinitionTexts.withStableQuotes(grant.values().toString())));
             objectDigests.put("account " + account, Part.ofDefinition(digest(String.join("\n", grants))));
         });
         List<TableName> tables = Catalog.of(session).tableStatuses().stream()

@@ -187,8 +187,11 @@ public final class DefinitionTexts {
         return lines;
     }
 
-    /** MariaDB changed the quotes in this kind of grant within its series, for example in 10.11.19. */
-    static String withStableQuotes(String grant) {
+    /**
+     * Normalizes a row of {@code SHOW GRANTS}, printed as a list. MariaDB changed the quotes of {@code GRANT PROXY}
+     * within its series, for example in 10.11.19.
+     */
+    public static String withStableQuotes(String grant) {
         return grant.startsWith("[GRANT PROXY ON ") ? grant.replace('`', '\'') : grant;
     }
 

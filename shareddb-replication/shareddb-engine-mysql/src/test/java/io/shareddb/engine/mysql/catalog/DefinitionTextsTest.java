@@ -1,0 +1,13 @@
+package io.shareddb.engine.mysql.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class DefinitionTextsTest {
+    @Test
+    void proxyGrantIsEqualInAllPatchReleases() {
+        assertThat(DefinitionTexts.withStableQuotes("[GRANT PROXY ON ``@`%` TO `root`@`%` WITH GRANT OPTION]"))
+                .isEqualTo(DefinitionTexts.withStableQuotes("[GRANT PROXY ON ''@'%' TO 'root'@'%' WITH GRANT OPTION]"));
+    }
+}
