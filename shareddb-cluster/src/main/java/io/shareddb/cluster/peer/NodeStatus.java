@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param conditions the conditions that the state does not express; {@code reason} describes them too
  * @param leaderPriority the preference for this node as the leader, 0 to 100
  * @param links the node's working connections to other members, or null if it has not joined a cluster
+ * @param restart the node's part in rolling restarts, or null if it has not joined a cluster or is too old for them
  */
 public record NodeStatus(
         NodeState state,
@@ -53,7 +54,8 @@ public record NodeStatus(
         Set<Condition> conditions,
 
         int leaderPriority,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Links links) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Links links,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RestartStatus restart) {
 
     /** The prefix of the reason while a draining node is shutting down. */
     public static final String STOPPING = "is stopping";
@@ -95,6 +97,8 @@ public record NodeStatus(
         DISK_SLOW("its disk is slow to answer"),
         /** The certificate for other nodes has expired, so the node depends on the connections that are still open. */
         CERTIFICATE_EXPIRED(""),
+        /** The engine restarts as planned, and the node passes its clients' statements to the leader. */
+        RESTARTING("restarts its engine"),
         /** A self-check has found that the data differs from the leader's. */
         DIFFERS(""),
         /** An engine setting that affects results differs from the leader's, so the leader answers the reads. */
@@ -154,6 +158,7 @@ public record NodeStatus(
                 copyPercent,
                 Set.of(),
                 0,
+                null,
                 null);
     }
 
@@ -179,17 +184,30 @@ public record NodeStatus(
                 null);
     }
 
-    /** Returns whether the node follows, or is stalled but can pass its clients' statements to a working leader. */
+    /** Returns whether the node follows, or is stalled or restarts its engine but can pass its clients' statements to a working leader. */
     public boolean servesAsFollower(List<PeerStatus> peers) {
         return state == NodeState.FOLLOWING
-                || (state == NodeState.STALLED
+                || ((state == NodeState.STALLED || isRestarting())
                         && leader != null
                         && peers.stream().anyMatch(PeerStatus::isWritableLeader));
     }
 
-    /** Returns whether reads run locally, or are forwarded because the engine's data or settings may differ. */
+    /** Returns whether reads run locally, or are forwarded because the engine restarts or may differ. */
     public boolean answersReads() {
-        return readable || isQuarantined() || conditions.contains(Condition.SETTING_DIFFERS);
+        return readable || isQuarantined() || isRestarting() || conditions.contains(Condition.SETTING_DIFFERS);
+    }
+
+    /** A load balancer must keep the sessions of such a node. */
+    private boolean isRestarting() {
+        return state == NodeState.STARTING && conditions.contains(Condition.RESTARTING);
+    }
+
+    /** Returns whether the node's Raft log runs, and its disk works. */
+    public boolean canVote() {
+        return state != NodeState.FAILED
+                && state != NodeState.STOPPED
+                && !conditions.contains(Condition.NOT_VOTING)
+                && (disk == null || disk.level() != DiskLevel.FAILED);
     }
 
     /** Returns whether the engine follows, but is not used because its data may differ from the leader's. */
@@ -245,7 +263,8 @@ public record NodeStatus(
                 copyPercent,
                 conditions,
                 leaderPriority,
-                links);
+                links,
+                restart);
     }
 
     /** Returns a copy of this status with the given disk status. */
@@ -264,6 +283,27 @@ public record NodeStatus(
 
     public NodeStatus withLinks(Links newLinks) {
         return copy(reason, disk, conditions, leaderPriority, newLinks);
+    }
+
+    public NodeStatus withRestart(RestartStatus newRestart) {
+        return new NodeStatus(
+                state,
+                reason,
+                epoch,
+                leader,
+                writable,
+                readable,
+                committedSeq,
+                appliedSeq,
+                lagSeconds,
+                operatorPid,
+                engine,
+                disk,
+                copyPercent,
+                conditions,
+                leaderPriority,
+                links,
+                newRestart);
     }
 
     private NodeStatus copy(
@@ -288,7 +328,8 @@ public record NodeStatus(
                 copyPercent,
                 newConditions,
                 priority,
-                newLinks);
+                newLinks,
+                restart);
     }
 
     /**

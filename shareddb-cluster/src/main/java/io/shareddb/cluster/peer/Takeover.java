@@ -40,8 +40,8 @@ public enum Takeover {
         }
         return switch (status.state()) {
             case FOLLOWING, LEADING -> {
-                if (status.leader() == null) {
-                    yield STARTING; // Such a node does not know its lag.
+                if (status.leader() == null || status.conditions().contains(NodeStatus.Condition.RESTARTING)) {
+                    yield STARTING; // A node without a leader does not know its lag.
                 }
                 yield status.lagSeconds() < LAG_THRESHOLD_SECONDS ? READY : LAGGING;
             }

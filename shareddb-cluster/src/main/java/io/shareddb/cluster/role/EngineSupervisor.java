@@ -1,5 +1,7 @@
 package io.shareddb.cluster.role;
 
+import java.util.concurrent.Executors;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.cluster.repair.ReseedException;
 import io.shareddb.cluster.role.health.EngineFailures;
 import io.shareddb.cluster.role.loop.BackOff;
@@ -26,6 +28,9 @@ final class EngineSupervisor {
 
     /** The time that client sessions need after an engine exit to detect that their statements were lost. */
     private static final Duration LOST_STATEMENT_DETECTION_DELAY = Duration.ofMillis(100);
+
+    /** The time allowed for the shutdown of a planned restart. No client waits for it, and a kill costs a recovery. */
+    private static final Duration RESTART_GRACE = Duration.ofMinutes(5);
 
     /** The availability of the engine. */
     enum Condition {
@@ -262,6 +267,24 @@ final class EngineSupervisor {
         generation++;
         state = new Down();
         process.kill();
+    }
+
+    /** Stops the engine gracefully on a worker thread. It is then restarted without a back-off. */
+    void stopForRestart(Runnable onStopped) {
+        int jobGeneration = ++generation;
+        state = new Busy();
+        executor.runBlocking(Executors.callable(() -> process.stop(RESTART_GRACE)), (_, failure) -> {
+            if (jobGeneration == generation) {
+                if (failure != null) {
+                    log.warn("the engine did not stop gracefully; killing it: {}", FailureText.of(failure));
+                    process.kill();
+                }
+                state = new Down();
+                wake.run();
+            }
+            onStopped.run();
+        });
+        wake.run();
     }
 
     /** Stops the engine permanently. */

@@ -1,7 +1,6 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.role.loop.RoleInputs;
-import io.shareddb.engine.EngineException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +89,7 @@ final class GracefulShutdown {
 
     private void stopWriting(RoleInputs.Snapshot inputs) {
         boolean closedCleanly =
-                !leader.isWritable() || (switchover.isFinished() ? switchover.closedCleanly() : tryCloseForWrites());
+                !leader.isWritable() || (switchover.isFinished() ? switchover.closedCleanly() : context.tryCloseForWrites());
         switchover.onLeadershipLost(inputs, "the node has stopped");
         leader.shutDown();
         context.dependencies().snapshotInstaller().cancel();
@@ -122,15 +121,5 @@ final class GracefulShutdown {
             dependencies.engine().kill();
         }
         context.executor().close();
-    }
-
-    private boolean tryCloseForWrites() {
-        try {
-            return context.supervisor()
-                    .engine()
-                    .closeForWrites(context.settings().fenceTimeout());
-        } catch (EngineException e) {
-            return false;
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
@@ -57,6 +58,7 @@ public final class NodeRole extends Role {
     private final FollowerState follower;
     private final LeaderState leader;
     private final RoleStateMachine stateMachine;
+    private final EngineRestart restart;
     private final RoleViewBuilder viewBuilder;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
     private final Runnable resumePolling = this::pollSoon; // The detector recognizes this instance.
@@ -103,7 +105,8 @@ public final class NodeRole extends Role {
         GracefulShutdown shutdown = new GracefulShutdown(context, transfer, switchover, leader, durability);
         this.stateMachine =
                 new RoleStateMachine(context, switchover, stepDown, follower, leader, reseeding, durability, shutdown);
-        this.viewBuilder = new RoleViewBuilder(context, switchover, follower, leader, reseeding, durability);
+        this.restart = context.newEngineRestart(() -> publishedView().writable());
+        this.viewBuilder = new RoleViewBuilder(context, switchover, follower, leader, reseeding, durability, restart);
     }
 
     /**
@@ -159,6 +162,11 @@ public final class NodeRole extends Role {
         long seq = dependencies.history().committed().seq(); // The view must still be writable after this read.
         RoleView published = publishedView(); // A fence takes no transaction away from the engine.
         return published.writable() && !hasEnded(published.epoch()) ? new Progress(seq, 0) : follower.progress();
+    }
+
+    @Override
+    public Optional<EngineRestart> engineRestart() {
+        return Optional.of(restart);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
@@ -42,6 +43,7 @@ public final class ReplicaSetRole extends Role {
     private final ReplicaSetFormation formation;
     private final ReplicaSetLeader leader;
     private final ReplicaSetRepair repair;
+    private final EngineRestart restart;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private Lifecycle lifecycle = Lifecycle.NEW; // Role thread only.
@@ -75,6 +77,7 @@ public final class ReplicaSetRole extends Role {
         this.monitor = new ReplicaSetMonitor(context);
         this.formation = new ReplicaSetFormation(context, monitor, formerClusters);
         this.repair = new ReplicaSetRepair(context, process, monitor, markers);
+        this.restart = context.newEngineRestart(() -> publishedView().writable());
         this.leader = new ReplicaSetLeader(context, process, monitor, transfer, switchover, stepDown);
     }
 
@@ -165,7 +168,7 @@ public final class ReplicaSetRole extends Role {
                 current.leader(),
                 leads(current) && leader.isOpen() && !switchover.isClosedForWrites(),
                 monitor.isConsistent() && current.fatalError() == null,
-                switchover.isHoldingClients()));
+                switchover.isHoldingClients() || restart.isHolding()));
     }
 
     private NodeState state(RoleInputs.Snapshot current) {
@@ -252,6 +255,11 @@ public final class ReplicaSetRole extends Role {
     @Override
     public boolean isEngineConnectedTo(NodeId member) {
         return monitor.isConnectedTo(member);
+    }
+
+    @Override
+    public Optional<EngineRestart> engineRestart() {
+        return Optional.of(restart);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.health.Fence;
 import io.shareddb.cluster.role.loop.RoleInputs;
@@ -140,6 +141,11 @@ public abstract class Role implements AutoCloseable {
      */
     public CompletionStage<Void> reseed(String reason) {
         return CompletableFuture.failedFuture(new OperationException("this node has no data"));
+    }
+
+    /** Returns the means to restart this node's engine, or empty on a witness. */
+    public Optional<EngineRestart> engineRestart() {
+        return Optional.empty();
     }
 
     /**

@@ -1,5 +1,9 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.restart.EngineRestart;
+import java.util.function.BooleanSupplier;
+import io.shareddb.engine.RelayEngine;
+import io.shareddb.engine.EngineException;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
@@ -61,6 +65,48 @@ record RoleContext(
     /** Runs {@code job} on a worker thread, and then {@code callback} on the role thread. */
     void runBlocking(Runnable job, EngineSupervisor.JobCallback callback) {
         executor.runBlocking(Executors.callable(job), (_, failure) -> callback.onComplete(failure));
+    }
+
+    /**
+     * Creates the planned restart of this role's engine.
+     *
+     * @param isWritable tells whether the role has published a writable view
+     */
+    EngineRestart newEngineRestart(BooleanSupplier isWritable) {
+        EngineRestart.Host host = new EngineRestart.Host() {
+            @Override
+            public boolean isServing(boolean asLeader) {
+                RoleInputs.Snapshot current = inputs.snapshot();
+                return supervisor.isReady()
+                        && !current.stopping()
+                        && (asLeader ? isWritable.getAsBoolean() : !current.isLeader());
+            }
+
+            @Override
+            public void publish() {
+                publish.run();
+            }
+
+            @Override
+            public void stopEngine(Runnable onStopped) {
+                // A commit that waits for the log must not be released by the shutdown.
+                if (isWritable.getAsBoolean() && supervisor.engine() instanceof RelayEngine && !tryCloseForWrites()) {
+                    dependencies.engine().kill();
+                }
+                supervisor.stopForRestart(onStopped);
+            }
+        };
+        return new EngineRestart(
+                dependencies.engine(), dependencies.clients(), executor, settings.switchoverWait(), host);
+    }
+
+    /** Makes the leader's engine read-only, and returns whether its pending commits have finished in time. */
+    boolean tryCloseForWrites() {
+        try {
+            return supervisor.engine().closeForWrites(settings.fenceTimeout());
+        } catch (EngineException e) {
+            return false;
+        }
     }
 
     BackOff newBackOff() {

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
@@ -19,6 +20,7 @@ final class RoleViewBuilder {
     private final LeaderState leader;
     private final Reseeding reseeding;
     private final DurabilityPolicy durability;
+    private final EngineRestart restart;
 
     RoleViewBuilder(
             RoleContext context,
@@ -26,13 +28,15 @@ final class RoleViewBuilder {
             FollowerState follower,
             LeaderState leader,
             Reseeding reseeding,
-            DurabilityPolicy durability) {
+            DurabilityPolicy durability,
+            EngineRestart restart) {
         this.context = context;
         this.switchover = switchover;
         this.follower = follower;
         this.leader = leader;
         this.reseeding = reseeding;
         this.durability = durability;
+        this.restart = restart;
     }
 
     /**
@@ -53,7 +57,7 @@ final class RoleViewBuilder {
                 && inputs.fatalError() == null
                 && promotion != null
                 && !stopped
-                && (!promotion.isDone() || switchover.isHoldingClients());
+                && (!promotion.isDone() || switchover.isHoldingClients() || restart.isHolding());
         // A physical replica has no process before it has data, and shuts down for a switchover.
         boolean shutDown = context.physicalReplica().isPresent()
                 && (switchover.isClosedForWrites()
@@ -72,7 +76,8 @@ final class RoleViewBuilder {
                 inputs.leader(),
                 writable,
                 serving && !shutDown && current && inputs.fatalError() == null && !leaves,
-                switching);
+                switching,
+                restart.isVacating() && !inputs.isLeader());
     }
 
     private NodeState state(RoleInputs.Snapshot inputs, boolean isLeader) {

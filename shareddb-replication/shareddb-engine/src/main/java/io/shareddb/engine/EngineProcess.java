@@ -71,6 +71,13 @@ public interface EngineProcess extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Locates the program again, so that the next start uses a patch release that was installed meanwhile. Blocks.
+     *
+     * @throws EngineException if the program is missing, or belongs to another series
+     */
+    default void locateProgram() {}
+
     /** Kills the process with {@code kill -9} and waits until it has exited. Idempotent. */
     void kill();
 

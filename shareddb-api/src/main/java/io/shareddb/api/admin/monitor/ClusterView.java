@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.cluster.peer.NodeStatus;
@@ -10,7 +11,6 @@ import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,18 +71,14 @@ public record ClusterView(
         NodeNames names = NodeNames.of(state);
         long committed = status.committedSeq();
         int waiting = localStats == null ? 0 : localStats.waiting();
-        Map<NodeId, NodeStatus> current = new HashMap<>(Map.of(state.member().id(), status));
         for (PeerStatus peer : peers) {
             NodeStatus peerStatus = peer.lastKnown();
-            if (peer.reachable() && peerStatus != null) {
-                current.put(peer.member().id(), peerStatus);
-            }
             committed = Math.max(committed, peerStatus == null ? 0 : peerStatus.committedSeq());
             NodeStatistics stats =
                     reports.getOrDefault(peer.member().id(), ReportedStats.NONE).figures();
             waiting += stats == null || !peer.reachable() ? 0 : stats.waiting();
         }
-        Redundancy redundancy = new Redundancy(current);
+        Redundancy redundancy = new Redundancy(state.member(), status, peers, members);
         NodeView.Context context = new NodeView.Context(names, members, committed, redundancy);
         List<NodeView> nodes = new ArrayList<>();
         nodes.add(context.localView(state.member(), status, localStats));
@@ -91,7 +87,7 @@ public record ClusterView(
         }
         nodes.sort(Comparator.comparing(NodeView::name).thenComparing(NodeView::memberId));
         NodeId leader = status.leader();
-        Quorum quorum = redundancy.quorum(nodes);
+        Quorum quorum = Quorum.of(nodes, redundancy);
         return new ClusterView(
                 state.clusterName(),
                 state.clusterId().orElse(null),
@@ -107,7 +103,7 @@ public record ClusterView(
                         leader == null ? null : names.of(leader),
                         leaderConditions(status, peers),
                         quorum,
-                        redundancy.describeBrokenLinks(nodes),
+                        redundancy.describeBrokenLinks(names::of),
                         dataDiverged,
                         archive.map(ArchiveStatus::problem).orElse("")),
                 localStats == null || localStats.oldestSeq() == 0

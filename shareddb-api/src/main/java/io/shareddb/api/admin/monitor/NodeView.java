@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.cluster.peer.Redundancy;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
@@ -286,7 +287,7 @@ public record NodeView(
                     reason,
                     member.kind().name().toLowerCase(Locale.ROOT),
                     members.map(log -> log.isVoter(member.id())).orElse(null),
-                    current != null && canVote(current),
+                    current != null && current.canVote(),
                     redundancy.isInSync(member.id()),
                     current != null && isBusy(current),
                     takeover(member, current),
@@ -342,13 +343,6 @@ public record NodeView(
                                     lastStats.diskUsage()),
                             null);
         }
-    }
-
-    private static boolean canVote(NodeStatus status) {
-        return status.state() != NodeState.FAILED
-                && status.state() != NodeState.STOPPED
-                && !status.conditions().contains(Condition.NOT_VOTING)
-                && (status.disk() == null || status.disk().level() != DiskLevel.FAILED);
     }
 
     private static boolean isBusy(NodeStatus status) {

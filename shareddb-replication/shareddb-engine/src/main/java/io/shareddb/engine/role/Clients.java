@@ -24,7 +24,9 @@ public interface Clients extends ReadEviction.Readers {
             STATEMENT,
             TRANSACTION,
             /** A switchover ends an idle session's lock after its wait, even without force. */
-            LOCK
+            LOCK,
+            /** A session reads the next part of a result, which may be endless. */
+            CURSOR
         }
     }
 
@@ -42,6 +44,11 @@ public interface Clients extends ReadEviction.Readers {
      * the call. If a new role is published first, each command is therefore either counted or subject to the new role.
      */
     CompletionStage<List<Work>> unfinishedWork();
+
+    /** Returns the work on this follower's engine. Like {@link #unfinishedWork}, it misses no earlier command. */
+    default CompletionStage<List<Work>> unfinishedReads() {
+        return CompletableFuture.completedFuture(List.of());
+    }
 
     /**
      * Runs the held logins and statements that begin no transaction. An application may need them on a second

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param readable whether this node's engine serves reads
  * @param switching whether an orderly leadership transfer to or from this node is in progress; new commands for the
  *     leader wait on this node in the meantime
+ * @param vacating whether this follower's engine is about to stop, so that it only finishes the reads that have begun
  */
 public record RoleView(
         NodeState state,
@@ -23,7 +24,20 @@ public record RoleView(
         Optional<NodeId> leader,
         boolean writable,
         boolean readable,
-        boolean switching) {
+        boolean switching,
+        boolean vacating) {
+    /** Creates the view of a node that is not vacating its engine. */
+    public RoleView(
+            NodeState state,
+            String reason,
+            long epoch,
+            Optional<NodeId> leader,
+            boolean writable,
+            boolean readable,
+            boolean switching) {
+        this(state, reason, epoch, leader, writable, readable, switching, false);
+    }
+
     /**
      * Returns the epoch that settles the outcome of transactions from older epochs. If the history does not contain
      * such a transaction after this call, it never will.

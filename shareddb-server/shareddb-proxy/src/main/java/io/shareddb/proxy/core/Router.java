@@ -12,10 +12,15 @@ public final class Router {
         UNREADABLE;
 
         public static Role of(RoleView view) {
+            return of(view, false);
+        }
+
+        /** Returns the role for a session that may be {@code bound} to this follower's engine by a transaction. */
+        public static Role of(RoleView view, boolean bound) {
             if (view.writable()) {
                 return LEADER;
             }
-            return view.readable() ? FOLLOWER : UNREADABLE;
+            return view.readable() && (bound || !view.vacating()) ? FOLLOWER : UNREADABLE;
         }
     }
 

@@ -233,6 +233,17 @@ public abstract class AbstractEndpoint<T extends SessionTable<?>> implements Cli
                         .orElse(new Work("a session has had unfinished work", Duration.ZERO, Work.Kind.STATEMENT))));
     }
 
+    @Override
+    public CompletionStage<List<Work>> unfinishedReads() {
+        return sessions.collect(session -> session.activity()
+                .filter(SessionActivity::local)
+                .filter(activity -> activity.phase() != SessionActivity.Phase.IDLE || activity.transactionMillis() >= 0)
+                .map(activity -> describe(activity, false))
+                .map(work -> work.kind() == Work.Kind.STATEMENT && !session.isExecutingLongerThan(0)
+                        ? new Work(work.description(), work.age(), Work.Kind.CURSOR)
+                        : work));
+    }
+
     /** A forwarded session has another id on the client's node, so only its address identifies it. */
     private static Work describe(SessionActivity session, boolean holdsLock) {
         String name = (session.peer() ? "a session" : "session " + session.id()) + " of " + session.user() + " from "

@@ -115,7 +115,7 @@ final class Dispatch implements Router.RoutingContext {
             throw new FatalException(ProxyErrors.NOT_LEADER);
         }
         Router.Route route = Router.route(
-                Router.Role.of(role),
+                Router.Role.of(role, isBoundToStandby()),
                 prefersStandby ? Router.EngineRequirement.ANY_ENGINE : Router.EngineRequirement.LEADER,
                 this);
         if (route == Router.Route.WAIT || hold.blocks(role, this::holdKind)) {
@@ -144,6 +144,10 @@ final class Dispatch implements Router.RoutingContext {
             case WAITING -> {}
         }
         return null;
+    }
+
+    private boolean isBoundToStandby() {
+        return hasLocalConnection() && (session.state().inTransaction() || session.state().isPinned());
     }
 
     private boolean isReadOnlyApi() {
