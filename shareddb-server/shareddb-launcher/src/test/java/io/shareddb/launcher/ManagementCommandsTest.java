@@ -196,6 +196,7 @@ class ManagementCommandsTest {
                 "node remove node1 --dry-run",
                 "cluster switchover node2",
                 "cluster switchover node2 --dry-run",
+                "cluster restart --pending --force",
                 "node drain node1",
                 "node resume node1",
                 "node reseed node1 --wait",

@@ -12,6 +12,14 @@ export const switchover = (id) =>
     request: endpoints.switchover(id),
     text: `${id} becomes the leader and takes all writes. Clients stay connected.`,
   });
+export const restartCluster = () =>
+  confirmAction({
+    title: 'Restart the engines',
+    action: 'Restart',
+    preview: true,
+    request: endpoints.restartCluster(),
+    text: 'The engines restart one at a time, with the leader last. This applies pending settings and an installed patch release.',
+  });
 export const drain = (id) =>
   confirmAction({
     title: `Drain ${id}`,

@@ -47,6 +47,7 @@ export const metrics = (range) => get('/v1/metrics', `status --history ${range}`
 export const node = (id) => get(`/v1/nodes/${encodeURIComponent(id)}`, `node show ${shellQuote(id)}`);
 export const removeNode = (id) => endpoint('DELETE', `/v1/nodes/${id}`, { cli: `node remove ${id}` });
 export const switchover = (to) => endpoint('POST', '/v1/cluster/switchover', { body: { to }, cli: `cluster switchover ${to}` });
+export const restartCluster = () => endpoint('POST', '/v1/cluster/restart', { body: {}, cli: 'cluster restart' });
 export const drain = (id) => endpoint('POST', `/v1/nodes/${id}/drain`, { cli: `node drain ${id}` });
 export const resume = (id) => endpoint('POST', `/v1/nodes/${id}/resume`, { cli: `node resume ${id}` });
 export const reseed = (id) => endpoint('POST', `/v1/nodes/${id}/reseed`, { cli: `node reseed ${id} --wait` });

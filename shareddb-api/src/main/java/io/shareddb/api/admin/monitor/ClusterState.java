@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
@@ -24,4 +25,9 @@ public interface ClusterState {
 
     /** Returns the status of all other members. The list is empty before the cluster is formed. */
     List<PeerStatus> peers();
+
+    /** Evaluates which nodes the cluster can spare now. */
+    default Redundancy redundancy() {
+        return new Redundancy(member(), status(), peers(), logMembers());
+    }
 }

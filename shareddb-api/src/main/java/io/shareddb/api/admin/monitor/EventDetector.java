@@ -248,7 +248,7 @@ final class EventDetector {
         NodeId formerId = change.former();
         String former = formerId == null ? null : names.of(formerId);
         Optional<Operation> trigger = operations.stream()
-                .filter(operation -> causesLeaderChange(operation, localNode.id(), former))
+                .filter(operation -> causesLeaderChange(operation, cluster, localNode.id(), former))
                 .filter(operation -> operation.endedAt() == null
                         || Instant.parse(operation.endedAt())
                                 .isAfter(change.observedAt().minusSeconds(1)))
@@ -288,13 +288,22 @@ final class EventDetector {
     }
 
     /** Returns whether {@code operation} moves the leadership to {@code leader} or away from {@code former}. */
-    private static boolean causesLeaderChange(Operation operation, String leader, @Nullable String former) {
+    private static boolean causesLeaderChange(
+            Operation operation, ClusterView cluster, String leader, @Nullable String former) {
         return switch (operation.kind()) {
             case "switchover" -> operation.node() == null || operation.node().equals(leader);
             case "drain", "remove" ->
                 operation.node() != null && operation.node().equals(former);
+            case "restart" -> isAvailable(cluster, former); // Otherwise the former leader has failed meanwhile.
             default -> false;
         };
+    }
+
+    private static boolean isAvailable(ClusterView cluster, @Nullable String node) {
+        return Optional.ofNullable(node)
+                .flatMap(cluster::findNode)
+                .filter(view -> view.serves() || view.conditions().contains(NodeStatus.Condition.RESTARTING))
+                .isPresent();
     }
 
     /** Describes the former leader's problem since the change. Returns an empty string if that node is healthy. */

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.operation;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerException;
@@ -47,6 +48,8 @@ public final class OperationRegistry implements AutoCloseable {
     private final AtomicLong startCount = new AtomicLong();
     private final List<Consumer<Operation>> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, Run> runs = new LinkedHashMap<>(); // guarded by this, oldest first
+    private final AtomicReference<@Nullable Operation> lastShared = new AtomicReference<>();
+    private volatile Optional<SharedOperation> shared = Optional.empty();
 
     /**
      * Creates an empty registry.
@@ -101,9 +104,7 @@ public final class OperationRegistry implements AutoCloseable {
             if (existing.isPresent()) {
                 return existing.get().snapshot();
             }
-            byte[] id = new byte[6];
-            random.nextBytes(id);
-            run = new Run("op-" + HexFormat.of().formatHex(id), request, task, clock.instant());
+            run = new Run(newId(), request, task, clock.instant());
             evictOldest();
             try {
                 run.future = executor.submit(run);
@@ -115,6 +116,29 @@ public final class OperationRegistry implements AutoCloseable {
             startCount.incrementAndGet();
         }
         return run.snapshot();
+    }
+
+    /** Returns an ID that is unique in the cluster. */
+    public String newId() {
+        byte[] id = new byte[6];
+        random.nextBytes(id);
+        return "op-" + HexFormat.of().formatHex(id);
+    }
+
+    /** Adds {@code operation} to the operations that this registry finds and cancels. Call this method at most once. */
+    public void share(SharedOperation operation) {
+        shared = Optional.of(operation);
+    }
+
+    /** Returns the latest shared operation. */
+    public Optional<Operation> shared() {
+        return shared.flatMap(SharedOperation::current);
+    }
+
+    /** Notifies the listeners if the shared operation has changed since the last call. */
+    public void pollShared() {
+        shared().filter(current -> !current.equals(lastShared.getAndSet(current)))
+                .ifPresent(changed -> listeners.forEach(listener -> listener.accept(changed)));
     }
 
     /** Returns the number of operations that were ever started. Listeners are not notified of a start. */
@@ -131,7 +155,7 @@ public final class OperationRegistry implements AutoCloseable {
         }
     }
 
-    /** Returns all retained operations, newest first. */
+    /** Returns this node's own retained operations, newest first. */
     public synchronized List<Operation> all() {
         List<Operation> all = new ArrayList<>();
         runs.values().forEach(run -> all.add(run.snapshot()));
@@ -139,8 +163,12 @@ public final class OperationRegistry implements AutoCloseable {
         return all;
     }
 
-    public synchronized Optional<Operation> find(String id) {
-        return Optional.ofNullable(runs.get(id)).map(Run::snapshot);
+    public Optional<Operation> find(String id) {
+        return findRun(id).map(Run::snapshot).or(() -> shared().filter(operation -> operation.id().equals(id)));
+    }
+
+    private synchronized Optional<Run> findRun(String id) {
+        return Optional.ofNullable(runs.get(id));
     }
 
     /**
@@ -150,15 +178,8 @@ public final class OperationRegistry implements AutoCloseable {
      * @throws ProblemException if the operation cannot be cancelled in its current phase
      */
     public Optional<Operation> cancel(String id) {
-        Run run;
-        synchronized (this) {
-            run = runs.get(id);
-        }
-        if (run == null) {
-            return Optional.empty();
-        }
-        run.cancel();
-        return Optional.of(run.snapshot());
+        findRun(id).ifPresentOrElse(Run::cancel, () -> shared.ifPresent(operation -> operation.cancel(id)));
+        return find(id);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.shareddb.api.v1.cluster;
 
+import io.shareddb.cluster.peer.Redundancy;
+import io.shareddb.log.NodeId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.admin.Preview;
@@ -49,6 +51,9 @@ public final class ClusterEndpoints implements EndpointGroup {
      */
     record Variable(String name, String value, @Nullable String others) {}
 
+    /** The verdict on the stop of a node. The OpenAPI document describes the fields. */
+    record StopCheck(boolean safe, boolean permanent, String reason) {}
+
     /** The promotion from which the cluster results. The OpenAPI document describes the fields. */
     record Promoted(
             String formerCluster, String at, @Nullable String lastSeq, String lastCommitAt) {}
@@ -82,6 +87,7 @@ public final class ClusterEndpoints implements EndpointGroup {
                 Endpoint.get("/v1/nodes/{node}", Scope.READ, this::describeNode),
                 Endpoint.get("/v1/nodes/{node}/details", Scope.READ, request -> Response.json(localDetails.get()))
                         .routedTo(Routing.INTERNAL),
+                Endpoint.get("/v1/nodes/{node}/safe-to-stop", Scope.READ, this::checkStop),
                 Endpoint.delete("/v1/nodes/{node}", Scope.ADMIN, this::remove),
                 Endpoint.post("/v1/nodes/{node}/drain", Scope.OPERATE, this::drain),
                 Endpoint.post("/v1/nodes/{node}/resume", Scope.OPERATE, this::resume),
@@ -161,6 +167,21 @@ public final class ClusterEndpoints implements EndpointGroup {
                 "Add " + report.member().name(),
                 null,
                 progress -> changes.add(address, report.member(), progress));
+    }
+
+    private Response checkStop(Request request) {
+        if (service.logMembers().isEmpty()) { // A starting node may not know the other nodes yet.
+            return Response.json(new StopCheck(false, false, service.member().name() + " is still starting"));
+        }
+        NodeView node = node(request);
+        NodeId id = new NodeId(node.memberId());
+        Redundancy cluster = service.redundancy();
+        Optional<String> obstacle = cluster.findStopObstacle(id);
+        if (obstacle.isEmpty() && !cluster.canSpare(id)) {
+            String lack = cluster.hasSuccessor(id) ? "the cluster has only two voters" : "no other node can lead";
+            return Response.json(new StopCheck(false, true, "writes stop without " + node.id() + ", because " + lack));
+        }
+        return Response.json(new StopCheck(obstacle.isEmpty(), false, obstacle.orElse("")));
     }
 
     private Response drain(Request request) {

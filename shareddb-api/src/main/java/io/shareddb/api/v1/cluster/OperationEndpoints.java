@@ -115,7 +115,7 @@ public final class OperationEndpoints implements EndpointGroup {
         });
     }
 
-    private static Response accepted(Operation operation) {
+    static Response accepted(Operation operation) {
         return Response.json(202, Map.of("operation", operation));
     }
 

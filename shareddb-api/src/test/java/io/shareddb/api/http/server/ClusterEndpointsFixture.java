@@ -1,5 +1,7 @@
 package io.shareddb.api.http.server;
 
+import io.shareddb.api.v1.cluster.RestartEndpoints;
+import io.shareddb.api.admin.cluster.RestartOperation;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.NodeDetails;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
@@ -49,6 +51,7 @@ final class ClusterEndpointsFixture implements AutoCloseable {
                         () -> NodeDetails.of(Map.of(), Map.of()),
                         new NodeBroadcaster(nodes, monitor)),
                 endpoints,
+                new RestartEndpoints(new RestartOperation(service, Optional::empty), monitor, operations, endpoints),
                 new MonitoringEndpoints(monitor, nodes),
                 new SettingsEndpoints(settings, monitor, new NodeBroadcaster(nodes, monitor)));
     }

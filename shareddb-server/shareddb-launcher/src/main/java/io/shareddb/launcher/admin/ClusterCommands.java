@@ -39,8 +39,9 @@ final class ClusterCommands {
     static CommandLine group(CommandLine recover) {
         return CommandGroup.of(
                 "cluster",
-                "Change the leader, check, restore or recover the cluster.",
+                "Change the leader, or restart, check, restore or recover the cluster.",
                 new Switchover(),
+                new Restart(),
                 new Check(),
                 new Restore(),
                 new PromoteCommand(),
@@ -72,6 +73,31 @@ final class ClusterCommands {
             body.put("force", force);
             ApiRequest request = ApiRequest.change("POST", "/v1/cluster/switchover", body);
             return new Change(request, result -> result.path("leader").asText(String.valueOf(node)) + " is the leader");
+        }
+    }
+
+    @Command(
+            name = "restart",
+            description = {
+                "Restart the engines one at a time, with the leader last.",
+                "The restart applies pending settings and an installed patch release. Clients stay connected, and"
+                        + " pause for one switchover. Each node waits until all others are healthy. The restart"
+                        + " continues if you end the command; 'shareddb operation cancel' stops it."
+            })
+    static final class Restart extends ChangeCommand {
+        @Option(names = "--pending", description = "Restart only the engines with a setting that waits for a restart.")
+        private boolean pending;
+
+        @Option(names = "--force", description = "Abort the work that has not ended within SWITCHOVER_WAIT.")
+        private boolean force;
+
+        @Override
+        Change change() {
+            return new Change(
+                    ApiRequest.change("POST", "/v1/cluster/restart", Map.of("pending", pending, "force", force)),
+                    result -> result.path("restarted").isEmpty()
+                            ? "No engine needed a restart"
+                            : "Restarted the engines of " + ValueFormats.list(result.path("restarted")));
         }
     }
 

@@ -1,5 +1,13 @@
 package io.shareddb.launcher.admin;
 
+import io.shareddb.launcher.terminal.ExitCodes.Help;
+import io.shareddb.launcher.terminal.SecondsConverter;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.Terminal.ProgressBar;
+import io.shareddb.launcher.client.ApiException;
+import io.shareddb.launcher.client.UnreachableException;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Help.Visibility;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.launcher.admin.ChangeCommand.DestructiveCommand;
 import io.shareddb.launcher.client.ApiRequest;
@@ -60,6 +68,7 @@ final class NodeCommands {
                 new Disk(),
                 new Add(),
                 new Remove(),
+                new SafeToStop(),
                 new Drain(),
                 new Resume(),
                 new Reseed());
@@ -153,6 +162,71 @@ final class NodeCommands {
             ApiRequest removal = nodeRequest("DELETE", node, "");
             return new Change(force ? removal.withParameter("force", true) : removal, result -> node + " is removed")
                     .destructive("This permanently removes " + node + " from the cluster.");
+        }
+    }
+
+    @Command(
+            name = "safe-to-stop",
+            description = {
+                "Wait until a node can stop without an outage.",
+                "The command returns when all other nodes are healthy, and accept writes without this one. Run it"
+                        + " before each stop of a rolling upgrade. The exit code is 7 if the cluster is healthy, but"
+                        + " too small to spare the node."
+            },
+            exitCodeList = {Help.OK, Help.FAILED, Help.USAGE, Help.NOT_READY, Help.REFUSED, Help.NOT_ALLOWED})
+    static final class SafeToStop extends ApiCommand {
+        private static final long POLL_INTERVAL_MILLIS = 500;
+
+        @Parameters(paramLabel = "NODE", description = "The name of the node.")
+        private String node = "";
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                converter = SecondsConverter.class,
+                defaultValue = "600",
+                showDefaultValue = Visibility.ALWAYS,
+                description = "The longest wait. With 0, the command checks once.")
+        private int timeoutSeconds;
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            ApiRequest request = ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node) + "/safe-to-stop");
+            ProgressBar progress = new ProgressBar(output.terminal());
+            long startNanos = System.nanoTime();
+            try {
+                while (true) {
+                    JsonNode verdict = check(request, cluster);
+                    String reason = verdict.path("reason").asText();
+                    if (verdict.path("safe").asBoolean()) {
+                        progress.clear();
+                        output.printMessage(verdict, node + " can stop now");
+                        return ExitCodes.OK;
+                    }
+                    if (verdict.path("permanent").asBoolean()) {
+                        throw new CommandException(ExitCodes.REFUSED, reason);
+                    }
+                    if (System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(timeoutSeconds)) {
+                        throw new CommandException(ExitCodes.NOT_READY, node + " should not stop yet: " + reason);
+                    }
+                    progress.update(-1, "Waiting: " + reason, 0);
+                    TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+                }
+            } finally {
+                progress.clear();
+            }
+        }
+
+        /** Treats a missing answer as an obstacle, because the node that is asked may have just been started. */
+        private static JsonNode check(ApiRequest request, ManagementClient cluster) throws InterruptedException {
+            try {
+                return cluster.call(request);
+            } catch (UnreachableException | ApiException e) {
+                if (e instanceof ApiException refusal && refusal.status() != 503) {
+                    throw refusal;
+                }
+                return ManagementClient.JSON.createObjectNode().put("reason", e.getMessage());
+            }
         }
     }
 

@@ -23,6 +23,23 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+  /v1/cluster/restart:
+    post:
+      summary: Restart the engines one at a time, with the leader last
+      operationId: restartCluster
+      x-scope: operate
+      parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                pending: {type: boolean, description: Restart only the engines with a setting that waits for a restart.}
+                force: {type: boolean, description: Abort the work that has not ended within SWITCHOVER_WAIT.}
+      responses:
+        "200": {$ref: "#/components/responses/Previewed"}
+        "202": {$ref: "#/components/responses/Started"}
   /v1/cluster/promotion:
     post:
       summary: Turn the replicas into the cluster after the loss of all voters
@@ -120,6 +137,24 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+  /v1/nodes/{node}/safe-to-stop:
+    parameters: [{$ref: "#/components/parameters/Node"}]
+    get:
+      summary: Check whether all other nodes are healthy, and accept writes without this one
+      operationId: checkNodeStop
+      x-scope: read
+      responses:
+        "200":
+          description: The verdict
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [safe, permanent, reason]
+                properties:
+                  safe: {type: boolean}
+                  permanent: {type: boolean, description: Whether the cluster is healthy but too small to spare the node.}
+                  reason: {type: string, description: The obstacle. Empty if the node can stop.}
   /v1/nodes/{node}/drain:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:

@@ -55,7 +55,7 @@ components:
       required: [id, kind, title, node, by, startedAt, endedAt, state, phase, percent, secondsLeft, cancellable, result, problem]
       properties:
         id: {type: string}
-        kind: {type: string, description: "switchover, drain, remove, reseed, add …"}
+        kind: {type: string, description: "switchover, restart, drain, remove, reseed, add …"}
         title: {type: string}
         node: {type: [string, "null"], description: "The affected node, or null for the whole cluster."}
         by: {type: string, description: The caller that started the operation.}
