@@ -104,14 +104,16 @@ public final class RollingRestart {
     }
 
     /** Adds this node's part in the restart to its status. Does not block. */
-    public NodeStatus describe(NodeStatus status) {
+    public NodeStatus describe(Supplier<NodeStatus> status) {
         boolean managed = dependencies
                 .engine()
                 .filter(engine -> engine.process().isManaged())
                 .isPresent();
-        // The plan is read first, so that a peer never sees a later plan without the restart of an earlier one.
-        NodeStatus described = status.withRestart(new RestartStatus(managed, plan, activity));
-        return switch (step) {
+        // The plan is read first, so that a report is at least as new as the plan that it confirms.
+        RestartStatus part = new RestartStatus(managed, plan, activity);
+        Step current = step;
+        NodeStatus described = status.get().withRestart(part);
+        return switch (current) {
             case Stopping _, Starting _ -> described.withCondition(NodeStatus.Condition.RESTARTING, "");
             case Waiting _, SwitchingOver _ -> described;
         };

@@ -244,6 +244,7 @@ public final class ClusterMonitor implements AutoCloseable {
                     notes.put(node, note);
                 }
             });
+            operations.pollShared();
             List<Operation> allOperations = operations();
             detector.detect(cluster, leadership.lastChange(), notes, allOperations, NodeNames.of(state));
             String localName = name(nodes.localId());
@@ -584,6 +585,7 @@ public final class ClusterMonitor implements AutoCloseable {
     /** Returns the operations of this node and those that its peers have reported, newest first. */
     public List<Operation> operations() {
         List<Operation> all = new ArrayList<>(operations.all());
+        operations.shared().ifPresent(all::add);
         peers.values().forEach(peer -> all.addAll(peer.operations()));
         all.sort(Comparator.comparing(Operation::startedAt).reversed());
         return all;

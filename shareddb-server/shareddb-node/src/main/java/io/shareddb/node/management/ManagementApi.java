@@ -1,5 +1,7 @@
 package io.shareddb.node.management;
 
+import io.shareddb.api.v1.cluster.RestartEndpoints;
+import io.shareddb.api.admin.cluster.RestartOperation;
 import io.shareddb.api.admin.settings.EngineSettings;
 import io.shareddb.api.admin.settings.EngineSettingsSync;
 import io.shareddb.api.admin.settings.LocalEngineSettings;
@@ -203,6 +205,7 @@ public record ManagementApi(
 
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());
+        features.add(restartEndpoints(node, cluster));
         AuditWriter audit = access.access().audit().orElseThrow();
         EngineSettings engineSettings = engineSettings(node, nodes, cluster.monitor(), audit, closer);
         features.add(new EngineSettingsEndpoints(engineSettings, cluster.monitor()));
@@ -276,6 +279,11 @@ public record ManagementApi(
                         node.config().engineProvider().undo(),
                         Clock.systemUTC()),
                 origins);
+    }
+
+    private static EndpointGroup restartEndpoints(Node node, ClusterFeatures cluster) {
+        var operation = new RestartOperation(node.service(), () -> node.member().get().map(ClusterMember::restart));
+        return new RestartEndpoints(operation, cluster.monitor(), cluster.registry(), cluster.operations());
     }
 
     private static AdminClient newClient(Node node, Closer closer) {

@@ -1,5 +1,8 @@
 package io.shareddb.node.member;
 
+import io.shareddb.cluster.restart.RollingRestart;
+import io.shareddb.cluster.peer.Redundancy;
+import java.time.InstantSource;
 import io.shareddb.api.admin.check.CheckedEngine;
 import io.shareddb.api.admin.check.PendingDdlChecks;
 import io.shareddb.cluster.member.Member;
@@ -102,6 +105,7 @@ public final class ClusterMember implements AutoCloseable {
     private final MemberStorage storage;
     private final ForcedSwitchover forcedSwitchover;
     private final MemberPolicies policies;
+    private final RollingRestart restart;
     private final Watchdog watchdog;
     private final ScheduledExecutorService pollThread;
     private final ScheduledExecutorService watchdogThread;
@@ -149,6 +153,7 @@ public final class ClusterMember implements AutoCloseable {
                 new BadDiskPolicy(context, storage.disk(), storage.manager()::shouldSwitchOver, forcedSwitchover);
         policies = new MemberPolicies(
                 membershipManager, newVoterRecorder(context), replacement, badDisk, newLeaderReturn(context));
+        restart = newRollingRestart();
         watchdog = newWatchdog(context, badDisk);
         pollThread = node.newScheduler("peers");
         watchdogThread = node.newScheduler("watchdog");
@@ -246,6 +251,18 @@ public final class ClusterMember implements AutoCloseable {
         return new LeaderReturn(context, directory, this::rankedStatus, log.raft()::followersInSync, delay);
     }
 
+    private RollingRestart newRollingRestart() {
+        return new RollingRestart(new RollingRestart.Dependencies(
+                node.self(),
+                node.store(),
+                role.engineRestart(),
+                force -> role.transferLeadership(Optional.empty(), force),
+                () -> new Redundancy(node.self(), plainStatus(), peers(), membershipManager.members()),
+                node.idleDetector()::recordActivity,
+                System::nanoTime,
+                InstantSource.system()));
+    }
+
     private Watchdog newWatchdog(PolicyContext context, BadDiskPolicy badDisk) {
         return new Watchdog(
                 context,
@@ -296,6 +313,7 @@ public final class ClusterMember implements AutoCloseable {
 
     private void poll() throws IOException {
         policies.poll();
+        restart.poll();
         deleteRetiredLog();
         network.connectEngines(members());
     }
@@ -444,6 +462,14 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the node's status, including its disk. Does not block. */
     public NodeStatus status() {
+        return restart.describe(this::plainStatus);
+    }
+
+    public RollingRestart restart() {
+        return restart;
+    }
+
+    private NodeStatus plainStatus() {
         NodeStatus current = rankedStatus().withDisk(storage.manager().status());
         current = current.withLinks(
                 NodeStatus.Links.of(peers(), log.raft().followersInSync(), role::isEngineConnectedTo));
