@@ -46,4 +46,12 @@ public record EngineKind(
     public String series() {
         return product + " " + version.series();
     }
+
+    /** Throws {@link EngineException} unless this engine can replace {@code running} while the node keeps running. */
+    public void requireSeriesOf(EngineKind running) {
+        if (!isCompatibleWith(running)) {
+            throw new EngineException("the installed engine is " + describe() + " (expected: " + running.series()
+                    + "). Another series needs a restart of the node; see the upgrade guide");
+        }
+    }
 }

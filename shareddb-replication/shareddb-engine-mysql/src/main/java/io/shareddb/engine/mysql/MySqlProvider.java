@@ -176,7 +176,9 @@ public final class MySqlProvider implements EngineProvider {
 
         @Override
         public EngineProcess manage(EngineConfig config, Resources resources) {
-            return new ManagedEngine(configure(config, resources), resources.memory(), /* expendable= */ false);
+            var engine = new ManagedEngine(configure(config, resources), resources.memory(), /* expendable= */ false);
+            engine.locateWith(() -> EngineBinaries.of(config));
+            return engine;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mongodb.managed;
 
+import java.util.function.Supplier;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
@@ -76,7 +77,8 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
 
     private final EngineInstallation.Resources resources;
     private final List<String> configuredOptions;
-    private final Mongod.Home home;
+    private final Supplier<MongodProgram> locator;
+    private volatile Mongod.Home home; // Only its program changes.
     private final Path sockets;
     private final LastGoodOptions lastGoodOptions;
     private final FeatureVersion featureVersion;
@@ -91,6 +93,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     public ManagedMongo(MongodProgram program, EngineConfig config, EngineInstallation.Resources resources) {
         Path directory = resources.directory().toAbsolutePath().normalize();
         this.resources = resources;
+        this.locator = () -> MongodProgram.locate(config);
         this.configuredOptions = config.options();
         this.home = new Mongod.Home(
                 program, directory, resources.port(), new KeyFile(List.of()), config.memoryMegabytes());
@@ -283,6 +286,13 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     /** Returns whether an engine would start without data in this directory, whatever other files remain there. */
     public static boolean isEmpty(Path data) {
         return Files.notExists(data.resolve("WiredTiger"));
+    }
+
+    @Override
+    public void locateProgram() {
+        MongodProgram found = locator.get();
+        found.kind().requireSeriesOf(home.program().kind());
+        home = new Mongod.Home(found, home.directory(), home.port(), home.keys(), home.cacheMegabytes());
     }
 
     private Path pidFile() {

@@ -77,7 +77,8 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Pattern PAGES_TO_RECOVER = Pattern.compile("To recover: (?:LSN \\S+ )?(\\d{1,18}) pages");
 
-    private final ManagedEngineConfig config;
+    private volatile ManagedEngineConfig config; // Only its binaries change.
+    private volatile Optional<Supplier<EngineBinaries>> locator = Optional.empty();
     private final boolean expendable;
     private final ManagedData data;
     private final EngineProgram program;
@@ -211,6 +212,19 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         } finally {
             upgradeProgress = "";
         }
+    }
+
+    /** Sets the search that {@link #locateProgram} repeats. */
+    public void locateWith(Supplier<EngineBinaries> search) {
+        locator = Optional.of(search);
+    }
+
+    @Override
+    public void locateProgram() {
+        locator.map(Supplier::get).ifPresent(found -> {
+            found.kind().requireSeriesOf(config.binaries().kind());
+            config = config.withBinaries(found);
+        });
     }
 
     @Override

@@ -80,4 +80,9 @@ public record ManagedEngineConfig(
     Path data() {
         return Volumes.resolve(directory, "data");
     }
+
+    ManagedEngineConfig withBinaries(EngineBinaries other) {
+        return new ManagedEngineConfig(
+                directory, cache, other, port, clients, connections, bufferPoolMegabytes, stallTimeout, options);
+    }
 }

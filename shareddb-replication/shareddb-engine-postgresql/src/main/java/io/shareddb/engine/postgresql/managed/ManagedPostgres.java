@@ -76,7 +76,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     private static final Logger log = LoggerFactory.getLogger(ManagedPostgres.class);
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
-    private final ServerHome home;
+    private volatile ServerHome home; // Only its programs change.
     private final ServerSettings settings;
     private final DataSetup setup;
     private final Path socket;
@@ -148,6 +148,13 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     @Override
     public String startProgress() {
         return server().map(RunningServer::startProgress).orElse("");
+    }
+
+    @Override
+    public void locateProgram() {
+        Programs found = Programs.locate(Objects.requireNonNull(context).config());
+        found.kind().requireSeriesOf(home.programs().kind());
+        home = new ServerHome(found, home.directory());
     }
 
     private WalPosition examineData() {
