@@ -1,5 +1,6 @@
 package io.shareddb.cluster.simulation;
 
+import io.shareddb.engine.settings.StartValues;
 import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.DivergedException;
@@ -85,6 +86,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, RelayEngine {
     private final Features features;
     private final @Nullable ModelFiles files;
     private SimulatedProcess operator;
+    private Optional<StartValues> startValues = Optional.empty();
 
     // Volatile state.
     private boolean alive;
@@ -339,6 +341,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, RelayEngine {
         if (random.nextInt(40) == 0) {
             throw new EngineException("the port is in use");
         }
+        startValues.ifPresent(ModelEngine::startWith);
         boolean initialized = disk.isEmpty();
         disk.initialize();
         disk.recover();
@@ -350,6 +353,29 @@ final class ModelEngine implements EngineProcess, DataDirectory, RelayEngine {
         followError = Optional.empty();
         exited = new CompletableFuture<>();
         return initialized;
+    }
+
+    /** Refuses any setting, so that the engine falls back to its defaults. */
+    private static void startWith(StartValues values) {
+        try {
+            values.start(settings -> {
+                if (!settings.isEmpty()) {
+                    throw new EngineException("unknown option");
+                }
+                return settings;
+            });
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("unexpected interrupt", e);
+        }
+    }
+
+    void startValues(StartValues values) {
+        startValues = Optional.of(values);
+    }
+
+    @Override
+    public Optional<StartValues> startValues() {
+        return startValues;
     }
 
     @Override

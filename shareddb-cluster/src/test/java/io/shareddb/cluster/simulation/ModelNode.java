@@ -1,5 +1,8 @@
 package io.shareddb.cluster.simulation;
 
+import io.shareddb.cluster.restart.RollingRestart;
+import io.shareddb.cluster.peer.Redundancy;
+import java.time.Instant;
 import io.shareddb.cluster.FakeDiskProbe;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
@@ -161,6 +164,14 @@ final class ModelNode {
         return conditions;
     }
 
+    ModelProxy proxy() {
+        return running().proxy;
+    }
+
+    RollingRestart restart() {
+        return running().restart;
+    }
+
     DonorPolicy donors() {
         return running().donors;
     }
@@ -242,7 +253,7 @@ final class ModelNode {
                 operator.hasJoined(),
                 null,
                 null,
-                operator.rankedStatus().withDisk(operator.storage.status()),
+                operator.restart.describe(operator::fullStatus),
                 operator.membership.members().orElse(null),
                 operator.directory.members(),
                 null,
@@ -439,6 +450,7 @@ final class ModelNode {
         private final DonorPolicy donors;
         private final ForcedSwitchover forcedSwitchover;
         private final MemberPolicies policies;
+        private final RollingRestart restart;
         private final Watchdog watchdog;
         private boolean logStarted;
         private boolean failed;
@@ -541,6 +553,15 @@ final class ModelNode {
                     replacement,
                     badDisk,
                     new LeaderReturn(context, directory, this::rankedStatus, log::followersInSync, LEADER_RETURN_DELAY));
+            restart = new RollingRestart(new RollingRestart.Dependencies(
+                    localMember,
+                    store,
+                    role.engineRestart(),
+                    force -> role.transferLeadership(Optional.empty(), force),
+                    () -> new Redundancy(localMember, fullStatus(), poller.statuses(), membership.members()),
+                    idleDetector::recordActivity,
+                    environment.time()::nanos,
+                    () -> Instant.EPOCH.plusNanos(environment.time().nanos())));
             watchdog = new Watchdog(
                     context,
                     () -> history.committed().seq(),
@@ -552,6 +573,12 @@ final class ModelNode {
 
         private NodeStatus rankedStatus() {
             return status.status().withLeaderPriority(conditions.leaderPriority);
+        }
+
+        private NodeStatus fullStatus() {
+            return rankedStatus()
+                    .withDisk(storage.status())
+                    .withLinks(NodeStatus.Links.of(poller.statuses(), log.followersInSync(), _ -> true));
         }
 
         private NodeRole currentRole() {
@@ -635,6 +662,7 @@ final class ModelNode {
             process.scheduleRepeatedly(PEER_POLL_INTERVAL, () -> {
                 poller.poll();
                 policies.poll();
+                restart.poll();
             });
             process.scheduleRepeatedly(HISTORY_POLL_INTERVAL, this::pollHistory);
             process.scheduleRepeatedly(STORAGE_POLL_INTERVAL, () -> {

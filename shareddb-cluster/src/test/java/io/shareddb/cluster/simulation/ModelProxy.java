@@ -58,6 +58,7 @@ final class ModelProxy implements Clients {
     private @Nullable NodeRole role;
     private boolean writable;
     private int writers;
+    private List<Work> reads = List.of();
 
     ModelProxy(
             NodeId node,
@@ -72,6 +73,16 @@ final class ModelProxy implements Clients {
         this.ledger = ledger;
         this.process = process;
         this.random = random;
+    }
+
+    /** Sets the work that clients have on this follower's engine. */
+    void reads(List<Work> work) {
+        reads = work;
+    }
+
+    @Override
+    public CompletionStage<List<Work>> unfinishedReads() {
+        return CompletableFuture.completedFuture(reads);
     }
 
     void attach(NodeRole nodeRole) {

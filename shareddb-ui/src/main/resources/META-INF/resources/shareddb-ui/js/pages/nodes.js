@@ -69,11 +69,23 @@ const drainButton = (node, { any }) => (node.state === 'DRAINING' ? html`<${Butt
   Resume
 </${Button}>` : html`<${Button} icon="pause" disabledReason=${any} onClick=${() => actions.drain(node.id)}>Drain</${Button}>`);
 
+const runningOperation = (operation) => html`<div class="panel">
+  <${OperationProgress} operation=${operation}
+    onCancel=${() => send(endpoints.cancelOperation(operation.id)).catch(notifyFailure)} />
+</div>`;
+
 function NodeList({ cluster }) {
   const { quorum } = cluster;
+  const { operations } = useStore(live);
+  const restart = operations.find(({ kind, state }) => kind === 'restart' && state === 'running');
+  const noRestart = restart ? 'A restart is running' : actions.nodeLimits(cluster.nodes[0], cluster).any;
   return html`<${Page} title="Nodes"
       lead=${`${quorum.alive} of ${quorum.voters} voters are up. A write commits when ${quorum.needed} of them have stored it.`}
-      request=${endpoints.cluster()}>
+      request=${endpoints.cluster()}
+      actions=${html`<${Button} icon="reload" disabledReason=${noRestart} onClick=${actions.restartCluster}>
+        Restart engines
+      </${Button}>`}>
+    ${restart && runningOperation(restart)}
     <div class="panel flush">
       <${Table} label="Nodes"
           columns=${[
@@ -133,10 +145,7 @@ function NodeDetail({ id, cluster }) {
         <${Button} icon="download" disabledReason=${limits.leave} onClick=${() => actions.reseed(id)}>Reseed</${Button}>
         <${Button} icon="trash" disabledReason=${limits.leave} onClick=${() => actions.removeNode(id)}>Remove</${Button}>
       `}>
-    ${running && html`<div class="panel">
-      <${OperationProgress} operation=${running}
-        onCancel=${() => send(endpoints.cancelOperation(running.id)).catch(notifyFailure)} />
-    </div>`}
+    ${running && runningOperation(running)}
     <div class="columns">
       <${Panel} title="Status">
         <${Facts} items=${[
