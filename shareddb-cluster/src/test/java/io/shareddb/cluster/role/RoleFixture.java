@@ -154,6 +154,7 @@ final class RoleFixture {
                 null,
                 Set.of(conditions),
                 0,
+                null,
                 null);
         peers.removeIf(peer -> peer.member().name().equals(id));
         peers.add(new PeerStatus(

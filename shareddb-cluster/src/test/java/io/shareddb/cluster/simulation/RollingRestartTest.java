@@ -79,7 +79,7 @@ class RollingRestartTest {
         run(3, () -> {
             ModelNode coordinator = node(begin(false).remaining().get(turn));
             await(() -> plan(coordinator).filter(plan -> plan.step() == turn).isPresent()
-                    && activity(coordinator).contains(step));
+                    && hasReached(coordinator, step));
             coordinator.killOperator();
             scheduler.sleep(A_WHILE);
             coordinator.start();
@@ -95,7 +95,7 @@ class RollingRestartTest {
         run(3, () -> {
             ModelNode leader = leader();
             ModelNode coordinator = node(begin(false).remaining().get(turn));
-            await(() -> activity(coordinator).contains(step));
+            await(() -> hasReached(coordinator, step));
             leader.killOperator();
             scheduler.sleep(A_WHILE);
             leader.start();
@@ -222,6 +222,13 @@ class RollingRestartTest {
                 .count();
         ledger.check(restarting <= 1, () -> "two engines restart at once: " + describe());
         time.after(Duration.ofMillis(200).toNanos(), this::writeAndCheck);
+    }
+
+    /** An engine can start between two polls, so the activity does not always show that step. */
+    private boolean hasReached(ModelNode coordinator, String step) {
+        return step.equals("starts")
+                ? oldEngines.get(nodes.indexOf(coordinator)).isDone()
+                : activity(coordinator).contains(step);
     }
 
     private RestartPlan begin(boolean force) {

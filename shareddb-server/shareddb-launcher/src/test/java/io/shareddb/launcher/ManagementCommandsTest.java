@@ -138,6 +138,31 @@ class ManagementCommandsTest {
     }
 
     @Test
+    void safeToStopWaitsForTheVerdict() {
+        String path = "GET /v1/nodes/node2/safe-to-stop";
+        api.on(path, 503, "{}")
+                .on(path, 200, "{\"safe\": false, \"reason\": \"node1 is unreachable\"}")
+                .on(path, 200, "{\"safe\": true}");
+
+        Outcome outcome = run("node", "safe-to-stop", "node2");
+
+        assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+        assertThat(outcome.out()).contains("node2 can stop now");
+        assertThat(outcome.err()).contains("node1 is unreachable");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void safeToStopFailsWithTheObstacle(boolean permanent) {
+        api.on("GET /v1/nodes/node2/safe-to-stop", 200, "{\"permanent\": " + permanent + ", \"reason\": \"why\"}");
+
+        Outcome outcome = run("node", "safe-to-stop", "node2", "--timeout", "0");
+
+        assertThat(outcome.exitCode()).isEqualTo(permanent ? ExitCodes.REFUSED : ExitCodes.NOT_READY);
+        assertThat(outcome.err()).contains("why");
+    }
+
+    @Test
     void failedOperationPrintsTheReason() {
         api.on(
                         "POST /v1/cluster/switchover",
