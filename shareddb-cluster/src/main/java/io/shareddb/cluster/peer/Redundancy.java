@@ -57,6 +57,10 @@ public final class Redundancy {
         return Optional.ofNullable(reports.get(node));
     }
 
+    public boolean hasLeader() {
+        return leader.isPresent();
+    }
+
     public boolean isLeader(NodeId node) {
         return leader.equals(Optional.of(node));
     }
@@ -90,6 +94,14 @@ public final class Redundancy {
     /** Returns whether the cluster has a voter with an engine besides {@code node}. */
     public boolean hasSuccessor(NodeId node) {
         return voters.stream().anyMatch(voter -> !voter.equals(node) && isFull(voter));
+    }
+
+    /** Returns the followers that could take over promptly. */
+    public List<NodeId> readySuccessors() {
+        List<NodeId> dependable = dependableVoters();
+        return dependable.stream()
+                .filter(voter -> !isLeader(voter) && canWinElection(voter, dependable))
+                .toList();
     }
 
     /** Returns whether the cluster accepts writes without {@code node} when all other nodes are healthy. */

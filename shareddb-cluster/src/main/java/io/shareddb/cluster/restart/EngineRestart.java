@@ -31,7 +31,7 @@ public final class EngineRestart {
     /** A client is idle between two parts of a result, so a single quiet poll proves too little. */
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** The role whose engine restarts. Role thread only. */
     public interface Host {
@@ -62,9 +62,11 @@ public final class EngineRestart {
     private final Host host;
 
     private @Nullable Attempt draining; // The attempt that waits for clients.
+    private @Nullable Object succession; // Identifies the current preparation for a promotion.
     private long sinceNanos;
     private long lastBusyNanos;
     private volatile boolean abandoned;
+    private volatile boolean vacated;
     private volatile String awaited = "";
 
     public EngineRestart(
@@ -78,7 +80,7 @@ public final class EngineRestart {
 
     /** Returns whether this follower's engine takes no new reads. */
     public boolean isVacating() {
-        return draining != null && !draining.asLeader();
+        return succession != null || (draining != null && !draining.asLeader());
     }
 
     /** Returns whether this leader holds new client work. */
@@ -120,6 +122,39 @@ public final class EngineRestart {
             }
         });
         return attempt.outcome();
+    }
+
+    /**
+     * Starts or ends the preparation for a promotion, which would end the transactions on this follower's engine. The
+     * engine takes no new reads meanwhile. Thread-safe.
+     */
+    void prepareSuccession(boolean enabled) {
+        executor.execute(() -> {
+            Object preparation = new Object();
+            succession = enabled ? preparation : null;
+            vacated = false;
+            host.publish();
+            if (enabled) {
+                awaitVacated(preparation);
+            }
+        });
+    }
+
+    private void awaitVacated(Object preparation) {
+        clients.unfinishedReads()
+                .thenAccept(work -> executor.execute(() -> {
+                    if (preparation.equals(succession)) {
+                        vacated = work.stream().allMatch(item -> item.kind() == Work.Kind.CURSOR);
+                        if (!vacated) {
+                            executor.schedule(POLL_INTERVAL, () -> awaitVacated(preparation));
+                        }
+                    }
+                }));
+    }
+
+    /** Returns whether the preparation for a promotion is complete. Thread-safe. */
+    boolean isVacated() {
+        return vacated;
     }
 
     /** Ends the current attempt, unless its engine is already stopping. Thread-safe. */

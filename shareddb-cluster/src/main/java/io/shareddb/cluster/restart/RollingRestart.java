@@ -1,5 +1,7 @@
 package io.shareddb.cluster.restart;
 
+import java.util.Comparator;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.RestartPlan;
 import io.shareddb.cluster.member.RestartPlan.State;
@@ -20,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,7 @@ public final class RollingRestart {
      * The collaborators of a rolling restart.
      *
      * @param engine stops this node's engine; empty on a witness
-     * @param switchover moves the leadership to another node, with or without force
+     * @param switchover moves the leadership to the given or the best node, with or without force
      * @param cluster supplies the current reports, of which this node's own is not yet {@linkplain #describe described}
      * @param onActivity keeps the node from becoming idle, because an idle node does not poll
      */
@@ -58,7 +60,7 @@ public final class RollingRestart {
             Member self,
             StateStore store,
             Optional<EngineRestart> engine,
-            Function<Boolean, CompletionStage<NodeId>> switchover,
+            BiFunction<Optional<NodeId>, Boolean, CompletionStage<NodeId>> switchover,
             Supplier<Redundancy> cluster,
             Runnable onActivity,
             LongSupplier nanoTime,
@@ -85,6 +87,7 @@ public final class RollingRestart {
     private long turnSinceNanos;
     private long retryAtNanos;
     private int failedAttempts;
+    private boolean preparesSuccession;
 
     /** Creates an instance that continues the stored plan, if there is one. */
     public RollingRestart(Dependencies dependencies) {
@@ -109,8 +112,9 @@ public final class RollingRestart {
                 .engine()
                 .filter(engine -> engine.process().isManaged())
                 .isPresent();
+        boolean vacated = dependencies.engine().filter(EngineRestart::isVacated).isPresent();
         // The plan is read first, so that a report is at least as new as the plan that it confirms.
-        RestartStatus part = new RestartStatus(managed, plan, activity);
+        RestartStatus part = new RestartStatus(managed, plan, activity, vacated);
         Step current = step;
         NodeStatus described = status.get().withRestart(part);
         return switch (current) {
@@ -159,6 +163,7 @@ public final class RollingRestart {
         boolean finished = current instanceof Stopping stopping && stopping.outcome().isDone();
         Redundancy cluster = dependencies.cluster().get();
         learn(cluster);
+        prepareSuccession(cluster);
         switch (current) {
             case Waiting _ -> plan().filter(RestartPlan::running).ifPresent(running -> awaitTurn(running, cluster));
             case SwitchingOver(var successor) -> awaitSwitchover(successor);
@@ -167,6 +172,21 @@ public final class RollingRestart {
         }
         if (!(step instanceof Waiting) || plan().filter(RestartPlan::running).isPresent()) {
             dependencies.onActivity().run();
+        }
+    }
+
+    /** Prepares a possible successor from the leader's turn until another node leads. */
+    private void prepareSuccession(Redundancy cluster) {
+        List<Member> remaining = plan().filter(RestartPlan::running)
+                .map(running -> remainingMembers(running, cluster))
+                .orElse(List.of());
+        boolean wanted = remaining.size() == 1
+                && self.kind() == NodeKind.FULL
+                && !cluster.isLeader(self.id())
+                && (cluster.hasLeader() ? cluster.isLeader(remaining.getFirst().id()) : preparesSuccession);
+        if (wanted != preparesSuccession) {
+            preparesSuccession = wanted;
+            dependencies.engine().ifPresent(engine -> engine.prepareSuccession(wanted));
         }
     }
 
@@ -266,12 +286,24 @@ public final class RollingRestart {
         if (engine.isEmpty()) {
             end(running, State.FAILED, self.name() + " no longer runs its own engine");
         } else if (leads && cluster.hasSuccessor(self.id())) {
-            activity = self.name() + " hands over the leadership";
-            step = new SwitchingOver(dependencies.switchover().apply(force).toCompletableFuture());
+            switchOver(running, cluster);
         } else {
             activity = self.name() + " stops its engine";
             step = new Stopping(running, engine.get().request(leads, force));
         }
+    }
+
+    private void switchOver(RestartPlan running, Redundancy cluster) {
+        boolean force = running.request().force();
+        Optional<NodeId> successor = cluster.readySuccessors().stream()
+                .filter(node -> cluster.report(node).map(NodeStatus::restart).filter(RestartStatus::vacated).isPresent())
+                .max(Comparator.comparingInt(node -> cluster.report(node).orElseThrow().leaderPriority()));
+        if (successor.isEmpty() && !force) {
+            waitFor(running, "no successor has finished its reads");
+            return;
+        }
+        activity = self.name() + " hands over the leadership";
+        step = new SwitchingOver(dependencies.switchover().apply(successor, force).toCompletableFuture());
     }
 
     private void awaitSwitchover(CompletableFuture<NodeId> successor) {

@@ -77,7 +77,7 @@ final class RoleViewBuilder {
                 writable,
                 serving && !shutDown && current && inputs.fatalError() == null && !leaves,
                 switching,
-                restart.isVacating() && !inputs.isLeader());
+                restart.isVacating() && !writable);
     }
 
     private NodeState state(RoleInputs.Snapshot inputs, boolean isLeader) {

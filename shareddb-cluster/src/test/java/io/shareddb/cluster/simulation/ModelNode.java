@@ -557,7 +557,7 @@ final class ModelNode {
                     localMember,
                     store,
                     role.engineRestart(),
-                    force -> role.transferLeadership(Optional.empty(), force),
+                    role::transferLeadership,
                     () -> new Redundancy(localMember, fullStatus(), poller.statuses(), membership.members()),
                     idleDetector::recordActivity,
                     environment.time()::nanos,

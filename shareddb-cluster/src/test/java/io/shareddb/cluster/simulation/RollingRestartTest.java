@@ -167,6 +167,23 @@ class RollingRestartTest {
         });
     }
 
+    @Test
+    void leadershipMovesToAFollowerThatHasFinishedItsReads() {
+        run(3, () -> {
+            List<NodeId> order = begin(false).remaining();
+            ModelNode second = node(order.get(1));
+            await(() -> hasReached(second, "starts"));
+            nodes.stream().filter(node -> !leads(node)).forEach(node -> node.proxy().reads(List.of(LONG_READ)));
+            scheduler.sleep(A_WHILE);
+            assertThat(leader().id()).isEqualTo(order.getLast());
+
+            second.proxy().reads(List.of());
+            awaitEnd(State.DONE);
+            assertThat(leader()).isEqualTo(second);
+            await(() -> nodes.stream().noneMatch(node -> node.role().view().vacating()));
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void twoNodesThatStartARestartAtOnceAgreeOnOne(int size) {

@@ -32,7 +32,7 @@ public record RestartPreview(List<Member> nodes, Preview preview) {
                 .sorted(Comparator.comparing(node -> cluster.isLeader(node.id())))
                 .toList();
         Preview.Builder checks = new Preview.Builder();
-        if (cluster.nodes().stream().noneMatch(node -> cluster.isLeader(node.id()))) {
+        if (!cluster.hasLeader()) {
             return new RestartPreview(nodes, checks.error("The cluster has no leader.").build());
         }
         cluster.nodes().forEach(node -> checkNode(node, nodes.contains(node), cluster, checks));

@@ -49,7 +49,7 @@ class RestartPreviewTest {
     @Test
     void olderNodeAndExternalEngineAreRefused() {
         assertRefused(_ -> plain(NodeState.FOLLOWING), "b runs an older version");
-        assertRefused(status -> status.withRestart(new RestartStatus(false, null, "")), "b has an external engine");
+        assertRefused(status -> status.withRestart(new RestartStatus(false, null, "", false)), "b has an external engine");
     }
 
     @Test
@@ -91,12 +91,12 @@ class RestartPreviewTest {
     }
 
     private static Redundancy cluster(UnaryOperator<NodeStatus> changeOfB) {
-        NodeStatus follower = plain(NodeState.FOLLOWING).withRestart(new RestartStatus(true, null, ""));
-        NodeStatus witness = follower.withRestart(new RestartStatus(false, null, ""));
+        NodeStatus follower = plain(NodeState.FOLLOWING).withRestart(new RestartStatus(true, null, "", false));
+        NodeStatus witness = follower.withRestart(new RestartStatus(false, null, "", false));
         List<NodeId> voters = Stream.of(A, B, WITNESS).map(Member::id).toList();
         return new Redundancy(
                 A,
-                plain(NodeState.LEADING).withRestart(new RestartStatus(true, null, "")),
+                plain(NodeState.LEADING).withRestart(new RestartStatus(true, null, "", false)),
                 List.of(peer(B, changeOfB.apply(follower)), peer(REPLICA, follower), peer(WITNESS, witness)),
                 Optional.of(new Members(0, List.copyOf(ALL), voters)));
     }

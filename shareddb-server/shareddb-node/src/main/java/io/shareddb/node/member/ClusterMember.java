@@ -256,7 +256,7 @@ public final class ClusterMember implements AutoCloseable {
                 node.self(),
                 node.store(),
                 role.engineRestart(),
-                force -> role.transferLeadership(Optional.empty(), force),
+                role::transferLeadership,
                 () -> new Redundancy(node.self(), plainStatus(), peers(), membershipManager.members()),
                 node.idleDetector()::recordActivity,
                 System::nanoTime,
