@@ -57,7 +57,12 @@ public record RestartPlan(
      * @param force whether to abort client work that does not finish in time
      */
     public record Request(
-            String id, String by, @Nullable String key, @Nullable String requestHash, String startedAt, boolean force) {}
+            String id,
+            String by,
+            @Nullable String key,
+            @Nullable String requestHash,
+            String startedAt,
+            boolean force) {}
 
     public RestartPlan {
         remaining = List.copyOf(remaining);

@@ -184,7 +184,7 @@ public record NodeStatus(
                 null);
     }
 
-    /** Returns whether the node follows, or is stalled or restarts its engine but can pass its clients' statements to a working leader. */
+    /** Returns whether the node follows, or is stalled or restarting and passes its statements to a leader. */
     public boolean servesAsFollower(List<PeerStatus> peers) {
         return state == NodeState.FOLLOWING
                 || ((state == NodeState.STALLED || isRestarting())

@@ -5,7 +5,6 @@ import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.Clients.Work;
-import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -110,7 +109,7 @@ public final class EngineRestart {
         abandoned = false;
         executor.runBlocking(Executors.callable(process::locateProgram), (_, failure) -> {
             if (failure != null) {
-                attempt.outcome().completeExceptionally(new OperationException(FailureText.of(failure)));
+                attempt.outcome().completeExceptionally(failure);
             } else if (isWanted(attempt)) {
                 draining = attempt;
                 sinceNanos = executor.nanoTime();

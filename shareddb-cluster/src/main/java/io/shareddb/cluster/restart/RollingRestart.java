@@ -296,7 +296,10 @@ public final class RollingRestart {
     private void switchOver(RestartPlan running, Redundancy cluster) {
         boolean force = running.request().force();
         Optional<NodeId> successor = cluster.readySuccessors().stream()
-                .filter(node -> cluster.report(node).map(NodeStatus::restart).filter(RestartStatus::vacated).isPresent())
+                .filter(node -> cluster.report(node)
+                        .map(NodeStatus::restart)
+                        .filter(RestartStatus::vacated)
+                        .isPresent())
                 .max(Comparator.comparingInt(node -> cluster.report(node).orElseThrow().leaderPriority()));
         if (successor.isEmpty() && !force) {
             waitFor(running, "no successor has finished its reads");
@@ -328,7 +331,9 @@ public final class RollingRestart {
         } else if (outcome.isCompletedExceptionally()) {
             step = new Waiting();
             if (stopping.turn().equals(plan)) {
-                onFailedAttempt(outcome.exceptionNow(), cluster.isLeader(self.id()) ? MAX_LEADER_ATTEMPTS : 1);
+                Throwable failure = outcome.exceptionNow();
+                boolean heldClients = cluster.isLeader(self.id()) && failure instanceof OperationException;
+                onFailedAttempt(failure, heldClients ? MAX_LEADER_ATTEMPTS : 1);
             }
         } else if (outcome.resultNow() == Outcome.STOPPED) {
             step = new Starting(stopping.turn());
