@@ -88,8 +88,8 @@ final class GracefulShutdown {
     }
 
     private void stopWriting(RoleInputs.Snapshot inputs) {
-        boolean closedCleanly =
-                !leader.isWritable() || (switchover.isFinished() ? switchover.closedCleanly() : context.tryCloseForWrites());
+        boolean closedCleanly = !leader.isWritable()
+                || (switchover.isFinished() ? switchover.closedCleanly() : context.tryCloseForWrites());
         switchover.onLeadershipLost(inputs, "the node has stopped");
         leader.shutDown();
         context.dependencies().snapshotInstaller().cancel();

@@ -49,7 +49,8 @@ class RestartPreviewTest {
     @Test
     void olderNodeAndExternalEngineAreRefused() {
         assertRefused(_ -> plain(NodeState.FOLLOWING), "b runs an older version");
-        assertRefused(status -> status.withRestart(new RestartStatus(false, null, "", false)), "b has an external engine");
+        RestartStatus external = new RestartStatus(false, null, "", false);
+        assertRefused(status -> status.withRestart(external), "b has an external engine");
     }
 
     @Test

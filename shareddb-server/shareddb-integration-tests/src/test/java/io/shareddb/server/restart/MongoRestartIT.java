@@ -28,7 +28,9 @@ class MongoRestartIT {
                 clients.add(Mongo.connect(node, "&retryWrites=false&retryReads=false"));
                 MongoCollection<Document> visits = clients.getLast().getDatabase("shop").getCollection("visits");
                 load.add("writer on " + node.name(), () -> visits.insertOne(new Document()));
-                load.add("reader on " + node.name(), () -> visits.find().limit(20).batchSize(2).into(new ArrayList<>()));
+                load.add(
+                        "reader on " + node.name(),
+                        () -> visits.find().limit(20).batchSize(2).into(new ArrayList<>()));
             }
             load.restart(cluster);
         } finally {
