@@ -1,5 +1,7 @@
 package io.shareddb.server.restart;
 
+import io.shareddb.server.endtoend.Launcher;
+import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import io.shareddb.server.mongodb.Mongo;
@@ -32,7 +34,9 @@ class MongoRestartIT {
                         "reader on " + node.name(),
                         () -> visits.find().limit(20).batchSize(2).into(new ArrayList<>()));
             }
-            load.restart(cluster);
+            Launcher.Outcome change = Launcher.run(cluster.leader(), "engine-setting", "set", "maxSessions=20000");
+            assertThat(change.exitCode()).as(change.output()).isZero();
+            load.restart(cluster, "--pending");
         } finally {
             clients.forEach(MongoClient::close);
         }

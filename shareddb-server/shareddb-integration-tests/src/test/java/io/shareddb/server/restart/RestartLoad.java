@@ -1,5 +1,6 @@
 package io.shareddb.server.restart;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
@@ -34,20 +35,20 @@ final class RestartLoad {
     }
 
     /** Runs {@code shareddb cluster restart}, and checks that all engines are new and that no client saw an error. */
-    void restart(TestCluster cluster) throws Exception {
+    void restart(TestCluster cluster, String... options) throws Exception {
         List<TestNode> nodes = cluster.nodes();
         List<Long> engines = nodes.stream().map(TestNode::enginePid).toList();
         TestNode leader = cluster.leader();
         TestNode asked = nodes.size() == 1 ? leader : cluster.follower();
-        assertThat(Launcher.run(asked, "cluster", "restart", "--pending", "--dry-run").output())
-                .contains("nothing will change");
+        String[] command = Stream.concat(Stream.of("cluster", "restart"), Stream.of(options))
+                .toArray(String[]::new);
 
         List<Thread> threads = clients.stream()
                 .map(client -> Thread.ofPlatform().start(() -> repeat(client)))
                 .toList();
         try {
             awaitProgress();
-            Launcher.Outcome outcome = Launcher.run(asked, "cluster", "restart");
+            Launcher.Outcome outcome = Launcher.run(asked, command);
             assertThat(outcome.exitCode()).as(outcome.output()).isZero();
             assertThat(outcome.output().strip()).endsWith(leader.name());
             awaitProgress();
@@ -59,6 +60,8 @@ final class RestartLoad {
         }
         assertThat(errors).isEmpty();
         assertThat(nodes).map(TestNode::enginePid).doesNotContainAnyElementsOf(engines);
+        assertThat(Launcher.run(asked, "cluster", "restart", "--pending", "--dry-run").output())
+                .contains("nothing will change");
         Launcher.Outcome check = Launcher.run(asked, "node", "safe-to-stop", leader.name(), "--timeout", "30");
         assertThat(check.output()).contains(nodes.size() == 1 ? "no other node can lead" : "can stop now");
     }
