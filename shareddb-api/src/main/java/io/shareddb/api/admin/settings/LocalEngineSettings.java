@@ -221,7 +221,7 @@ public final class LocalEngineSettings {
             return view;
         }
         return new RoleView(
-                view.state(), view.reason(), view.epoch(), view.leader(), view.writable(), false, view.switching());
+                view.state(), view.reason(), view.epoch(), view.leader(), view.writable(), false, view.switching(), view.vacating());
     }
 
     private boolean follows(Optional<NodeId> leader) {

@@ -74,7 +74,7 @@ final class EngineSettingCommands {
                     + ". A node receives the change when it reconnects.");
         }
         if (pending) {
-            lines.add("To apply the pending settings, run: shareddb cluster restart");
+            lines.add("To apply the pending settings, run: shareddb cluster restart --pending");
         }
         return String.join(System.lineSeparator(), lines);
     }
