@@ -47,7 +47,7 @@ final class PostgresReplication implements EngineReplication {
 
     @Override
     public Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> ready) {
-        return Optional.of(new PostgresBackups(config, engine.home().programs(), ready));
+        return Optional.of(new PostgresBackups(config, engine.home().programs(), ready, engine::withResultsOfCluster));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.engine.postgresql.backup;
 
+import java.util.function.UnaryOperator;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
@@ -20,8 +21,13 @@ import java.util.function.Supplier;
  * Writes base backups as tar archives, which a plain PostgreSQL can also start from. Thread-safe.
  *
  * @param engine supplies the node's engine, and throws an exception if a backup must not use it now
+ * @param clusterValues adds the settings with which a scratch server gives the cluster's results
  */
-public record PostgresBackups(EngineConfig config, Programs programs, Supplier<EngineProcess> engine)
+public record PostgresBackups(
+        EngineConfig config,
+        Programs programs,
+        Supplier<EngineProcess> engine,
+        UnaryOperator<ServerSettings> clusterValues)
         implements BackupEngine {
     @Override
     public String fileSuffix() {
@@ -41,7 +47,8 @@ public record PostgresBackups(EngineConfig config, Programs programs, Supplier<E
     public ScratchProgram scratchProgram(EngineKind kind) {
         // A restore runs two servers, so each gets half of the memory.
         return new ScratchProgram(new MemoryBudget.Demand(96, 32, 128), (parent, megabytes) -> {
-            ServerSettings settings = ServerSettings.of(config).with("shared_buffers", megabytes / 2 + "MB");
+            ServerSettings settings =
+                    clusterValues.apply(ServerSettings.of(config)).with("shared_buffers", megabytes / 2 + "MB");
             AllowedExtensions extensions = AllowedExtensions.prepare(programs, settings, config.cache());
             return new ScratchServer(extensions.programs(), extensions.settings(), parent);
         });

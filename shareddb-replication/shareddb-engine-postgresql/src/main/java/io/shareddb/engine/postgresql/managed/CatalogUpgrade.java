@@ -1,6 +1,6 @@
 package io.shareddb.engine.postgresql.managed;
 
-import io.shareddb.engine.postgresql.server.ClientVisibility;
+import io.shareddb.engine.postgresql.server.CatalogAdditions;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.log.io.FailureText;
@@ -26,7 +26,7 @@ record CatalogUpgrade(RunningServer server) {
     /** Upgrades all databases unless that is done. A failure is logged, and the caller tries again later. */
     void run() {
         try (Connection connection = server.connection()) {
-            if (ClientVisibility.isInstalled(connection)) {
+            if (CatalogAdditions.areInstalled(connection)) {
                 return;
             }
             Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS true");
@@ -55,7 +55,7 @@ record CatalogUpgrade(RunningServer server) {
 
     private void upgrade(String database) throws SQLException {
         try (Connection connection = server.connectForDdl(database)) {
-            ClientVisibility.install(connection);
+            CatalogAdditions.install(connection);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.engine.postgresql.managed;
 
+import io.shareddb.engine.postgresql.server.InternalLogging;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.replication.WalCapture;
@@ -141,8 +142,9 @@ final class Leadership implements CaptureSession {
     private void allowSessionDefaults() {
         try (Connection operator = engine.running().connection()) {
             SessionOptions.allowDefaults(operator);
+            InternalLogging.turnOff(operator);
         } catch (SQLException e) {
-            log.warn("cannot allow session options as defaults until the next change of leader: {}", FailureText.of(e));
+            log.warn("cannot update the defaults of sessions until the next change of leader: {}", FailureText.of(e));
         }
     }
 

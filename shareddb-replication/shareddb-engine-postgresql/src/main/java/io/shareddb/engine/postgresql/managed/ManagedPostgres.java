@@ -1,5 +1,12 @@
 package io.shareddb.engine.postgresql.managed;
 
+import io.shareddb.engine.postgresql.settings.AdoptedSettings;
+import io.shareddb.engine.postgresql.settings.NodeConfiguration;
+import io.shareddb.engine.postgresql.settings.PostgresConfigurator;
+import io.shareddb.engine.postgresql.settings.SystemChanges;
+import io.shareddb.engine.postgresql.server.AlterSystem;
+import io.shareddb.engine.settings.StartValues;
+import io.shareddb.engine.settings.EngineConfigurator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.BrokenEngineException;
@@ -64,10 +71,12 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * data/           the data directory; absent until the node has the cluster's database
  * incoming/       the next data directory, while it is being copied, extracted or rewound
- * run/            the Unix domain sockets; in the temporary directory if this path is unsuitable
+ * run/            the sockets and configuration files; in the temporary directory if this path is unsuitable
  * engine.log      the server's log; engine.log.1 is the previous one
  * engine.pid      the ID of the postmaster, for administrators
  * engine.options  the options of the last successful start
+ * engine.values   the cluster's settings at the last successful start
+ * engine.adopted  the settings of an adopted server, until the cluster has stored them
  * </pre>
  *
  * <p>Thread-safe. {@link #kill} does not wait for a start, so it can abort one that hangs.
@@ -82,6 +91,9 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     private final Path socket;
     private final boolean throttles;
     private final LastGoodOptions lastGoodOptions;
+    private final StartValues startValues;
+    private final AdoptedSettings adopted;
+    private final PostgresConfigurator configurator;
     private final CommitTimings timings = new CommitTimings();
     private final Object dataLock = new Object(); // Excludes a start, a wipe and the creation of the first database.
 
@@ -104,6 +116,9 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
         this.socket = home.socket(resources.port());
         this.throttles = config.walThrottle() && ChildProcess.canDetach();
         this.lastGoodOptions = new LastGoodOptions(home.directory(), config.memoryMegabytes(), config.options());
+        this.startValues = new StartValues(home.directory());
+        this.adopted = new AdoptedSettings(home.directory(), ServerSettings.names(config.options()));
+        this.configurator = new PostgresConfigurator(this::server, adopted);
         this.dataIdentity = newDataIdentity();
     }
 
@@ -125,8 +140,12 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
             EngineReplication.Context attached = Objects.requireNonNull(context);
             AllowedExtensions extensions = AllowedExtensions.prepare(
                     home.programs(), settings, attached.config().cache());
+            NodeConfiguration configuration = new NodeConfiguration(home, extensions.settings());
             PostgresEngine started = new PostgresEngine(
-                    new ServerHome(extensions.programs(), home.directory()), extensions.settings(), attached);
+                    new ServerHome(extensions.programs(), home.directory()),
+                    settings.port(),
+                    new ServerLauncher(configuration, startValues, adopted),
+                    attached);
             engine = started;
             try {
                 staging.finishInstall();
@@ -134,7 +153,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
                 home.createSockets();
                 boolean empty = !Files.exists(home.data());
                 if (!empty) {
-                    started.launch(examineData());
+                    started.launch(examineData(configuration));
                 }
                 return empty;
             } catch (BrokenEngineException e) {
@@ -150,11 +169,11 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
         return server().map(RunningServer::startProgress).orElse("");
     }
 
-    private WalPosition examineData() {
+    private WalPosition examineData(NodeConfiguration configuration) {
         try {
             DataSetup.checkVersion(home.data(), home.programs());
             if (!DataSetup.isDone(home.data())) {
-                setup.adopt(home.data());
+                setup.adopt(home.data(), () -> adopted.record(configuration));
             }
             WalDirectory wal = new WalDirectory(home.data());
             WalPosition end = wal.findEnd();
@@ -251,7 +270,30 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
 
     @Override
     public int sessionLimit() {
-        return settings.sessionLimit();
+        RunningServer running = server().orElse(null);
+        return running == null
+                ? settings.sessionLimit()
+                : running.configurationFile().sessionLimit();
+    }
+
+    @Override
+    public Optional<EngineConfigurator> configurator() {
+        return Optional.of(configurator);
+    }
+
+    @Override
+    public Optional<StartValues> startValues() {
+        return Optional.of(startValues);
+    }
+
+    /** Returns {@code scratch} with those of the cluster's values that affect results. Does not block. */
+    public ServerSettings withResultsOfCluster(ServerSettings scratch) {
+        return configurator.withResultsOfCluster(scratch);
+    }
+
+    @Override
+    public void alterSystem(AlterSystem statement, String role, String author) throws SQLException {
+        new SystemChanges(configurator, this).execute(statement, role, author);
     }
 
     @Override
@@ -333,6 +375,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     public void wipe() {
         synchronized (dataLock) {
             EngineFiles.run("cannot delete " + home.data(), () -> Folders.deleteAtomically(home.data()));
+            adopted.discard();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.engine.postgresql.managed;
 
+import io.shareddb.engine.postgresql.settings.ConfigurationFile;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineState;
@@ -13,7 +14,6 @@ import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.postgresql.process.Postmaster;
 import io.shareddb.engine.postgresql.process.Programs;
 import io.shareddb.engine.postgresql.process.ServerHome;
-import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.replication.WalCapture;
 import io.shareddb.engine.postgresql.replication.WalRelay;
 import io.shareddb.engine.postgresql.server.Sql;
@@ -75,7 +75,8 @@ final class PostgresEngine implements RelayEngine {
     }
 
     private final ServerHome home;
-    private final ServerSettings settings;
+    private final int port;
+    private final ServerLauncher launcher;
     private final EngineReplication.Context context;
     private final CommittedWal committed;
     private final WalDirectory wal;
@@ -105,9 +106,10 @@ final class PostgresEngine implements RelayEngine {
     private final Executor confirmer = WorkerPools.create(1, WorkerPools.UNBOUNDED, "shareddb-confirm");
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> nextConfirmation = new AtomicReference<>();
 
-    PostgresEngine(ServerHome home, ServerSettings settings, EngineReplication.Context context) {
+    PostgresEngine(ServerHome home, int port, ServerLauncher launcher, EngineReplication.Context context) {
         this.home = home;
-        this.settings = settings;
+        this.port = port;
+        this.launcher = launcher;
         this.context = context;
         this.committed = new CommittedWal(context.history());
         this.wal = new WalDirectory(home.data());
@@ -116,21 +118,17 @@ final class PostgresEngine implements RelayEngine {
 
     /** Starts the server as a standby, and blocks until it has replayed its own WAL up to {@code position}. */
     void launch(WalPosition position) throws IOException {
-        RunningServer started;
-        synchronized (this) {
-            requireNotKilled();
-            EngineResources.requireFreePort(settings.port());
-            started = new RunningServer(home, settings, context, position);
-            server = started;
+        requireNotKilled();
+        EngineResources.requireFreePort(port);
+        try {
+            var _ = launcher.launch(file -> spawn(file, position));
+        } finally { // The exit of an earlier attempt is not the engine's.
+            server().ifPresent(last -> last.postmaster().whenExited().thenAccept(code -> {
+                if (!hasHandedOver() && !restarting && last.equals(server)) {
+                    exited.complete(code);
+                }
+            }));
         }
-        started.postmaster().whenExited().thenAccept(code -> {
-            if (!hasHandedOver() && !restarting && started.equals(server)) {
-                exited.complete(code);
-            }
-        });
-        Files.writeString(
-                home.directory().resolve("engine.pid"), started.postmaster().pid() + "\n");
-        started.awaitRecovery();
         new LastGoodOptions(
                         home.directory(),
                         context.config().memoryMegabytes(),
@@ -141,8 +139,20 @@ final class PostgresEngine implements RelayEngine {
                 Programs.PRODUCT,
                 home.programs().version(),
                 pid(),
-                settings.port(),
+                port,
                 position);
+    }
+
+    private RunningServer spawn(ConfigurationFile file, WalPosition position) throws IOException {
+        RunningServer started;
+        synchronized (this) {
+            requireNotKilled();
+            started = new RunningServer(home, file, context, position);
+            server = started;
+        }
+        Files.writeString(
+                home.directory().resolve("engine.pid"), started.postmaster().pid() + "\n");
+        return started;
     }
 
     /** Promotes the server, and returns the history of its new timeline. Blocks. */
@@ -378,7 +388,7 @@ final class PostgresEngine implements RelayEngine {
     @Override
     public EngineInfo info() {
         return new EngineInfo(
-                Programs.PRODUCT, home.programs().version().toString(), settings.port(), Programs.VARIANT);
+                Programs.PRODUCT, home.programs().version().toString(), port, Programs.VARIANT);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.shareddb.engine.postgresql.managed;
 
+import io.shareddb.engine.postgresql.settings.ConfigurationFile;
+import io.shareddb.engine.postgresql.settings.ConfiguredServer;
 import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Engine;
@@ -7,7 +9,6 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.engine.postgresql.process.Postmaster;
 import io.shareddb.engine.postgresql.process.ServerHome;
-import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.replication.WalRelay;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.PostgresSessions;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * One run of a node's server, with its relay and its connection pool. The server always starts as a standby, so it
  * writes nothing before a promotion. Thread-safe.
  */
-final class RunningServer {
+final class RunningServer implements ConfiguredServer {
     /** Names the relay's socket. No engine has this port. */
     static final int RELAY_PORT = 1;
 
@@ -62,6 +63,7 @@ final class RunningServer {
                         AND reader.backend_xmin IS NOT NULL AND reader.usename <> session_user))""";
 
     private final Path data;
+    private final ConfigurationFile file;
     private final Map<String, Integer> limitsAtStart;
     private final WalRelay relay;
     private final Postmaster postmaster;
@@ -81,8 +83,9 @@ final class RunningServer {
     }
 
     /** Starts a server whose WAL ends at {@code position}, without waiting for it. */
-    RunningServer(ServerHome home, ServerSettings settings, EngineReplication.Context context, WalPosition position)
+    RunningServer(ServerHome home, ConfigurationFile file, EngineReplication.Context context, WalPosition position)
             throws IOException {
+        this.file = file;
         data = home.data();
         limitsAtStart = ControlFile.read(data).limits();
         Files.write(home.data().resolve("standby.signal"), new byte[0]);
@@ -97,7 +100,8 @@ final class RunningServer {
             postmaster = new Postmaster(
                     home,
                     home.data(),
-                    settings.with("synchronous_standby_names", PostgresServer.QUORUM_APPLICATION)
+                    file.commandLine()
+                            .with("synchronous_standby_names", PostgresServer.QUORUM_APPLICATION)
                             .with("primary_conninfo", "host=" + home.sockets() + " port=" + RELAY_PORT + " user=relay")
                             .with("hot_standby", "on")
                             .with("wal_receiver_timeout", "0")
@@ -162,9 +166,14 @@ final class RunningServer {
         }
     }
 
+    /** Returns whether the replay has met a record that changes a limit. A higher one pauses or ends the replay. */
+    boolean hasNewLimits() throws IOException {
+        return !ControlFile.read(data).limits().equals(limitsAtStart);
+    }
+
     /** Returns whether the replay has paused at a record that raises a limit. The next start uses the new limit. */
     private boolean isPausedByLimits() throws IOException {
-        return !ControlFile.read(data).limits().equals(limitsAtStart)
+        return hasNewLimits()
                 && postmaster.isReady()
                 && value("SELECT pg_get_wal_replay_pause_state()").equals("paused");
     }
@@ -227,8 +236,22 @@ final class RunningServer {
         return !stopping && postmaster.isAlive();
     }
 
-    Connection connection() throws SQLException {
+    @Override
+    public ConfigurationFile configurationFile() {
+        return file;
+    }
+
+    @Override
+    public Connection connection() throws SQLException {
         return borrow(pool);
+    }
+
+    @Override
+    public Connection connectUnpooled() throws SQLException {
+        PGSimpleDataSource source =
+                PostgresSessions.operatorDataSource(postmaster.socket(), PostgresServer.METADATA_DATABASE);
+        source.setSocketTimeout((int) Engine.READ_TIMEOUT.toSeconds());
+        return source.getConnection();
     }
 
     /** Opens a connection to {@code database} that waits only briefly for a lock, because clients queue behind it. */

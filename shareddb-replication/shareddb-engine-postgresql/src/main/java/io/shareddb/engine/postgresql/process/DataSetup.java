@@ -1,11 +1,13 @@
 package io.shareddb.engine.postgresql.process;
 
+import io.shareddb.engine.postgresql.server.InternalLogging;
+import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.postgresql.server.Accounts;
-import io.shareddb.engine.postgresql.server.ClientVisibility;
+import io.shareddb.engine.postgresql.server.CatalogAdditions;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.server.Sql;
@@ -31,6 +33,9 @@ import org.postgresql.PGConnection;
  * @param account the clients' account
  */
 public record DataSetup(ServerHome home, ServerSettings settings, Credentials account) {
+    /** The file to which an adoption moves {@code postgresql.auto.conf}. */
+    public static final String ADOPTED_AUTO_CONF = "postgresql.auto.conf.adopted";
+
     private static final String MARKER_FILE = "shareddb.managed";
 
     /**
@@ -148,24 +153,33 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         configure(data, settings.with("fsync", "off"));
     }
 
-    /** Adds the operator's roles and database to an existing data directory. */
-    public void adopt(Path data) throws IOException {
+    /**
+     * Adds the operator's roles and database to an existing data directory.
+     *
+     * @param readSettings runs first, unless the database has had an operator. The files of such a database are those
+     *     that {@code initdb} has written for {@code pg_upgrade}, or were read before a crash.
+     */
+    public void adopt(Path data, EngineFiles.IoRunnable readSettings) throws IOException {
         Programs.claim(data);
         Path altered = data.resolve("postgresql.auto.conf");
         if (Files.exists(altered)) {
-            DurableFiles.move(altered, data.resolve("postgresql.auto.conf.adopted"));
+            DurableFiles.move(altered, data.resolve(ADOPTED_AUTO_CONF));
         }
-        // Single-user mode needs no account, so the names of the existing superusers do not matter.
+        String role = PostgresServer.OPERATOR_ROLE;
+        String query = "SELECT pg_catalog.concat('operator:', pg_catalog.to_regrole('" + role + "'))\n";
+        if (!runAlone(data, query).contains("operator:" + role)) {
+            readSettings.run();
+        }
+        var _ = runAlone(data, "CREATE ROLE " + role + " SUPERUSER REPLICATION LOGIN\n" + skipLoginTriggers());
+        configure(data, settings);
+    }
+
+    /** Runs statements in single-user mode, which needs no account, so the names of the superusers do not matter. */
+    private String runAlone(Path data, String lines) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("--single"));
         arguments.addAll(Postmaster.arguments(home, data, settings));
         arguments.add("template1");
-        home.programs()
-                .run(
-                        "postgres",
-                        arguments,
-                        "CREATE ROLE " + PostgresServer.OPERATOR_ROLE + " SUPERUSER REPLICATION LOGIN\n"
-                                + skipLoginTriggers());
-        configure(data, settings);
+        return home.programs().run("postgres", arguments, lines);
     }
 
     /** Returns the statement that exempts the operator from event triggers, which fire at login from version 17. */
@@ -210,7 +224,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         for (String database :
                 Sql.column(connection, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")) {
             try (Connection other = server.connect(database)) {
-                ClientVisibility.install(other);
+                CatalogAdditions.install(other);
                 Sql.column(other, CLAIM_EXTENSIONS, account.user());
             }
         }
@@ -269,6 +283,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                             + " TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER libc LOCALE 'C' STRATEGY file_copy");
         }
         Sql.execute(connection, "REVOKE ALL ON DATABASE " + database + " FROM PUBLIC");
+        InternalLogging.turnOff(connection);
     }
 
     private static void createRole(Connection connection, String name, String options) throws SQLException {

@@ -73,7 +73,7 @@ public final class Postmaster {
         // The children go first. When they notice the loss of the postmaster, they expose their waiting commits.
         OrphanedProcesses orphans = new OrphanedProcesses(data);
         Supplier<List<ProcessHandle>> postmasters =
-                () -> orphans.withArguments("--data_directory=" + data, "--config_file=/dev/null");
+                () -> orphans.withArguments("--data_directory=" + data, "--ident_file=/dev/null");
         List<ProcessHandle> children = new ArrayList<>(orphans.workingInData("postgres"));
         children.removeAll(postmasters.get());
         if (orphans.kill(children) + orphans.kill(postmasters.get()) > 0) {

@@ -1,5 +1,6 @@
 package io.shareddb.engine.postgresql.process;
 
+import java.io.InterruptedIOException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
@@ -148,5 +149,17 @@ public record Programs(Path directory, EngineVersion version) {
      */
     public String run(String program, List<String> arguments, String input) throws IOException {
         return ChildProcess.run(program, command(program, arguments), directory, input);
+    }
+
+    /** Runs a program to its end, and appends its whole output to {@code file}. */
+    public void runInto(Path file, String program, List<String> arguments) throws IOException {
+        ChildProcess process = ChildProcess.start(command(program, arguments), directory, ChildProcess.NO_INPUT, file);
+        if (!process.awaitExit(ChildProcess.UNLIMITED)) {
+            process.kill();
+            throw new InterruptedIOException("interrupted while " + program + " was running");
+        }
+        if (process.exitCode() != 0) {
+            throw new IOException(program + " stopped with " + process.describeExit());
+        }
     }
 }

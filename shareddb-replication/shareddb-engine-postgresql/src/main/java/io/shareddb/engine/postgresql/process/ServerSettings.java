@@ -1,5 +1,7 @@
 package io.shareddb.engine.postgresql.process;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.spi.EngineConfig;
 import java.util.HashMap;
@@ -8,17 +10,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The settings of a server. They go on the command line, which overrides {@code ALTER SYSTEM}. The server ignores the
- * configuration files in its data directory, because those files are copied between nodes. Immutable.
+ * The settings of a server's command line. A managed server ignores {@code postgresql.conf} in its data directory,
+ * because that directory is copied between nodes. Immutable.
  *
  * @param values the settings by name
  */
 public record ServerSettings(Map<String, String> values) {
-    private static final Logger log = LoggerFactory.getLogger(ServerSettings.class);
+    public static final String PRELOAD = "shared_preload_libraries";
 
     /** The settings on which the operator's access, replication or durability depends. */
     private static final Pattern RESERVED = Pattern.compile("port|listen-addresses|unix-socket-.*|data-directory|ssl.*"
@@ -34,9 +34,8 @@ public record ServerSettings(Map<String, String> values) {
 
     /** The preloaded libraries that only observe or tune a server, so that no data depends on them. */
     private static final Pattern OPTIONAL_LIBRARIES = Pattern.compile("|auto_explain|auth_delay|passwordcheck|pgaudit"
-            + "|pg_(stat_.*|prewarm|qualstats|wait_sampling|hint_plan)");
+            + "|pg_(stat_\\w*|prewarm|qualstats|wait_sampling|hint_plan)");
 
-    private static final String PRELOAD = "shared_preload_libraries";
     private static final String WORKERS = "max_worker_processes";
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
@@ -119,12 +118,50 @@ public record ServerSettings(Map<String, String> values) {
      * limits that recovery needs are in the backup's control file and in the WAL.
      */
     public static List<String> requiredOptions(List<String> options) {
-        return Stream.of(byName(options).getOrDefault(PRELOAD, "").split(",", -1))
-                .map(library -> library.replace("\"", "").strip().replaceAll("^.*/|\\.so$", ""))
-                .filter(library -> !OPTIONAL_LIBRARIES.matcher(library).matches())
+        return libraries(byName(options).getOrDefault(PRELOAD, "")).stream()
+                .map(ServerSettings::libraryName)
+                .filter(library -> !isOptionalLibrary(library))
                 .map(library -> "--" + PRELOAD + "=" + library)
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the names of the settings in {@code options}, in lower case. */
+    public static Set<String> names(List<String> options) {
+        return byName(options).keySet();
+    }
+
+    /** Returns whether the operator alone assigns the setting with a name in lower case. */
+    public static boolean isReserved(String name) {
+        return RESERVED.matcher(name.replace('_', '-')).matches();
+    }
+
+    /** Splits a value of {@value #PRELOAD}. */
+    public static List<String> libraries(String value) {
+        return Stream.of(value.split(",", -1))
+                .map(library -> library.replace("\"", "").strip())
+                .filter(library -> !library.isEmpty())
+                .toList();
+    }
+
+    /** Removes the directory and the suffix from a library's path. */
+    public static String libraryName(String library) {
+        return library.replaceAll("^.*/|\\.so$", "");
+    }
+
+    /** Returns whether {@code library} is the plain name of a library on which no data depends. */
+    public static boolean isOptionalLibrary(String library) {
+        return OPTIONAL_LIBRARIES.matcher(library).matches();
+    }
+
+    /** Returns a copy that preloads {@code optional} instead of its own optional libraries. The statistics stay. */
+    public ServerSettings withOptionalLibraries(String optional) {
+        Stream<String> kept = libraries(values.getOrDefault(PRELOAD, "")).stream()
+                .filter(library ->
+                        library.equals(AllowedExtensions.STATISTICS) || !isOptionalLibrary(libraryName(library)));
+        return with(
+                PRELOAD,
+                Stream.concat(kept, libraries(optional).stream()).distinct().collect(Collectors.joining(",")));
     }
 
     public ServerSettings with(String name, String value) {
@@ -161,7 +198,7 @@ public record ServerSettings(Map<String, String> values) {
     }
 
     /** Raises each limit to that of the last primary, because a hot standby does not start with a lower one. */
-    ServerSettings atLeast(Map<String, Integer> limits) {
+    public ServerSettings atLeast(Map<String, Integer> limits) {
         Map<String, String> raised = new HashMap<>(values);
         limits.forEach((name, limit) -> {
             if (name.equals(WORKERS) && "off".equals(values.get("hot_standby"))) {
@@ -170,9 +207,6 @@ public record ServerSettings(Map<String, String> values) {
             String own = values.getOrDefault(name, "0");
             if (own.matches("\\d{1,9}") && Integer.parseInt(own) < limit) {
                 raised.put(name, limit.toString());
-                if (values.containsKey(name)) {
-                    log.warn("the engine uses {}={} instead of {}, because its last primary did", name, limit, own);
-                }
             }
         });
         return new ServerSettings(raised);

@@ -57,6 +57,15 @@ public interface PostgresServer {
      */
     Connection operatorConnection() throws SQLException;
 
+    /**
+     * Executes {@code statement} for all nodes, on the leader. Blocks for a few seconds at most.
+     *
+     * @param role the session's current role, whose privileges count
+     * @param author the account for the audit log
+     * @throws SQLException with the message and the SQLSTATE for the client
+     */
+    void alterSystem(AlterSystem statement, String role, String author) throws SQLException;
+
     /** Returns whether the engine runs, and the operator has not begun to stop it. Does not block. */
     boolean isServing();
 

@@ -38,7 +38,8 @@ public final class PostgresSessions {
         source.setUser(PostgresServer.OPERATOR_ROLE);
         source.setDatabaseName(database);
         source.setApplicationName("shareddb");
-        source.setOptions("-c synchronous_commit=on -c default_transaction_read_only=off" + FIXED + OWN_ROLE);
+        source.setOptions("-c synchronous_commit=on -c default_transaction_read_only=off" + FIXED + OWN_ROLE + " -c "
+                + String.join(" -c ", InternalLogging.OFF));
         return source;
     }
 

@@ -38,7 +38,9 @@ public record ControlFile(
     private static final int FIRST_VERSION_OF_19 = 1900;
     private static final Offsets BEFORE_19 = new Offsets(136, 144, 152, 180, 224, 228);
     private static final Offsets SINCE_19 = new Offsets(144, 152, 160, 188, 236, 240);
-    private static final List<String> LIMITS = List.of(
+
+    /** The names of the {@link #limits}, in the order of the file. */
+    public static final List<String> LIMITS = List.of(
             "max_connections",
             "max_worker_processes",
             "max_wal_senders",

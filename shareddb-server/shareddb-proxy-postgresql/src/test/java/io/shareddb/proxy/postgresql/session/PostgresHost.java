@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.server.AlterSystem;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineFamily;
@@ -129,6 +130,11 @@ public final class PostgresHost extends FakeHost {
         @Override
         public Connection operatorConnection() {
             onQuery.run();
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void alterSystem(AlterSystem statement, String role, String author) {
             throw new UnsupportedOperationException();
         }
 
