@@ -39,6 +39,8 @@ public final class ProxyErrors {
             "25006", "a read-only session cannot take advisory locks, because other nodes would not respect them");
     public static final ErrorResponse LOCAL_SLOT = ErrorResponse.error(
             "25006", "a read-only session cannot use replication slots, because a follower has only copies of them");
+    public static final ErrorResponse LOCAL_ALTER_SYSTEM =
+            ErrorResponse.error("25006", "a read-only session cannot run ALTER SYSTEM");
     public static final ErrorResponse NEEDS_LEADER = ErrorResponse.error(
             "0A000",
             "only the leader has exact sequences, prepared transactions and statistics, and a transaction or session"

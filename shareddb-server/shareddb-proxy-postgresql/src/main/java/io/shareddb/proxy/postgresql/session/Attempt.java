@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.wire.MessageWriter;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
@@ -184,6 +185,15 @@ final class Attempt {
     /** Updates the session from one message, and returns whether the client is sent that message. */
     private boolean inspect(Frame frame) {
         recordParameter(frame);
+        boolean isEmpty =
+                frame.type() == BackendMessages.EMPTY_QUERY_RESPONSE || frame.type() == BackendMessages.CLOSE_COMPLETE;
+        if (isEmpty && oldest().altersSystem()) { // The node has executed the statement in place of the engine.
+            var _ = onExecuted(SystemChange.TAG);
+            MessageWriter.begin(answer.output(), BackendMessages.COMMAND_COMPLETE)
+                    .string(SystemChange.TAG)
+                    .end();
+            return false;
+        }
         return switch (frame.type()) {
             case BackendMessages.DATA_ROW -> {
                 recorder.onRow();

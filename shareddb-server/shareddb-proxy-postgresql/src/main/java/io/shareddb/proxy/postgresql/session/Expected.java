@@ -36,6 +36,11 @@ record Expected(
         return Request.endsBatch(type);
     }
 
+    /** Returns whether the request executes {@code ALTER SYSTEM}. */
+    boolean altersSystem() {
+        return sql != null && sql.alterSystem() != null;
+    }
+
     int heapBytes() {
         return OVERHEAD_BYTES + (prepared == null ? 0 : prepared.heapBytes());
     }

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.server.AlterSystem;
+import io.shareddb.proxy.postgresql.sql.Refusals;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
@@ -49,6 +51,7 @@ final class RequestSender {
     private ByteBuf unsent = Unpooled.EMPTY_BUFFER; // The rest of a buffered body.
     private boolean streaming; // The rest of the body is still in the client's input.
     private @Nullable Expected undescribed; // A Parse whose result type the proxy still has to request.
+    private @Nullable SystemChange systemChange; // It belongs to the postponed request.
 
     private enum Mode {
         SENDING,
@@ -127,6 +130,9 @@ final class RequestSender {
                 addSync();
                 mode = Mode.SENDING;
             }
+            return false;
+        }
+        if (systemChange != null && !systemChange.isDone()) {
             return false;
         }
         if (mode == Mode.DRAINING || (batch.hasEnded() && mode != Mode.COPYING && postponed == null)) {
@@ -249,15 +255,44 @@ final class RequestSender {
                 own = own.with(session.state().onStatement(used.sql(), resolve(used.sql())));
             }
         }
-        Optional<ErrorResponse> refusal = checkAdmission(statement, own);
+        Optional<ErrorResponse> refusal = systemChange == null ? checkAdmission(statement, own) : Optional.empty();
         if (refusal.isPresent()) {
             refuse(request, refusal.get());
+            return;
+        }
+        AlterSystem alterSystem = statement.alterSystem();
+        if (alterSystem != null && backend.kind() == Backend.Kind.PRIMARY) {
+            alterSystem(request, statement, alterSystem);
             return;
         }
         Effects all = session.state().onStatement(statement, own);
         effects = effects.with(all);
         guard.onExecute(all);
         forward(request, null, statement);
+    }
+
+    /**
+     * Executes {@code ALTER SYSTEM} once all earlier requests have succeeded. The engine then gets a request without an
+     * effect, whose response marks the place of the statement's tag.
+     */
+    private void alterSystem(Request request, SqlStatement statement, AlterSystem alterSystem) {
+        SystemChange change = systemChange;
+        if (change == null) {
+            postponed = request;
+            systemChange = expected.isEmpty() ? new SystemChange(session, alterSystem) : null;
+            return;
+        }
+        systemChange = null;
+        Optional<ErrorResponse> error = change.error();
+        if (error.isPresent()) {
+            refuse(request, error.get());
+        } else if (request.endsBatch()) {
+            FrontendMessages.query(link.output(), "");
+            expect(Expected.of(request, null, statement));
+        } else {
+            writeForStatement(FrontendMessages.CLOSE, REFUSED);
+            expect(Expected.of(request, null, statement));
+        }
     }
 
     private Effects resolve(SqlStatement statement) {
@@ -268,6 +303,13 @@ final class RequestSender {
         ProxyNode node = session.node();
         if (session.principal().isReadOnly() && statement.has(Effect.ALLOWS_WRITES)) {
             return Optional.of(ProxyErrors.STAYS_READ_ONLY); // Otherwise writes would work only while this node leads.
+        }
+        if (statement.alterSystem() != null && session.principal().isReadOnly()) {
+            return Optional.of(ProxyErrors.LOCAL_ALTER_SYSTEM);
+        }
+        if (statement.alterSystem() != null
+                && (session.state().inTransaction() || effects.has(Effect.LEAVES_BLOCK_OPEN))) {
+            return Optional.of(Refusals.ALTER_SYSTEM_IN_BLOCK);
         }
         if (backend.kind() == Backend.Kind.STANDBY && resolved.has(Effect.LOCKS)) {
             return Optional.of(ProxyErrors.LOCAL_LOCK);
@@ -331,11 +373,15 @@ final class RequestSender {
     }
 
     private void addForStatement(byte type, String name, @Nullable Prepared statement) {
+        writeForStatement(type, name);
+        expect(Expected.added(type, name, statement));
+    }
+
+    private void writeForStatement(byte type, String name) {
         MessageWriter.begin(link.output(), type)
                 .int8(Request.STATEMENT)
                 .string(name, ISO_8859_1)
                 .end();
-        expect(Expected.added(type, name, statement));
     }
 
     private void addSync() {

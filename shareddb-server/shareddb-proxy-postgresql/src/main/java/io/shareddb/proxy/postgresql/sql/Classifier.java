@@ -333,11 +333,22 @@ public final class Classifier {
                         ? Effects.of(Effect.WRITES, Effect.RELEASES_STATE)
                         : WRITE.with(Effects.of(Effect.DEFINES)));
         findings.refuse(Refusals.ofDefinition(verb, object, name));
+        if (verb.is("alter") && object.is("system")) {
+            onAlterSystem();
+        }
         if (object.is("subscription")) {
             findings.add(Effect.SUBSCRIBES, Effect.ESCAPES);
             if (verb.is("create") && nesting > 0) {
                 findings.refuse(Refusals.refuse("CREATE SUBSCRIPTION within code", "send it as a statement"));
             }
+        }
+    }
+
+    private void onAlterSystem() {
+        if (nesting > 0) {
+            findings.refuse(Refusals.ALTER_SYSTEM_IN_CODE);
+        } else if (!findings.isRefused()) { // A text with several such statements is read only once.
+            AlterSystemReader.read(start.fork(), findings);
         }
     }
 

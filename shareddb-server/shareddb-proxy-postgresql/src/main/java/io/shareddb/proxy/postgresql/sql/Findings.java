@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.sql;
 
+import io.shareddb.engine.postgresql.server.AlterSystem;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.core.ReadHint;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class Findings {
     private Effects effects = Effects.NONE;
     private boolean lengthy;
     private @Nullable ErrorResponse refusal;
+    private @Nullable AlterSystem alterSystem;
 
     void add(Effect... more) {
         add(Effects.of(more));
@@ -79,7 +81,16 @@ final class Findings {
         }
     }
 
+    boolean isRefused() {
+        return refusal != null;
+    }
+
+    void alterSystem(AlterSystem statement) {
+        alterSystem = statement;
+    }
+
     SqlStatement toStatement(String text, ReadHint hint) {
-        return new SqlStatement(text, effects, names, customSettings, preparedNames, hint, lengthy, refusal);
+        return new SqlStatement(
+                text, effects, names, customSettings, preparedNames, hint, lengthy, refusal, alterSystem);
     }
 }

@@ -79,6 +79,20 @@ final class Lexer {
         return new String(sql, token.start(), Math.min(token.end() - token.start(), MAX_TOKEN_TEXT), charset);
     }
 
+    /** Returns a range of the text with one character per byte. */
+    String text(int from, int to) {
+        return new String(sql, from, to - from, ISO_8859_1);
+    }
+
+    /** Returns whether a string or a quoted name has its closing quote. */
+    boolean isClosed(Token quoted) {
+        return quoted.end() < end;
+    }
+
+    int remainingBytes() {
+        return end - position;
+    }
+
     /** Returns the first hint in the comments that have been skipped. */
     ReadHint hint() {
         return hint;

@@ -15,6 +15,13 @@ public final class Refusals {
     /** The setting that makes a commit wait for the quorum. */
     public static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
 
+    /** The engine's own error for {@code ALTER SYSTEM} in a transaction block or beside other statements. */
+    public static final ErrorResponse ALTER_SYSTEM_IN_BLOCK =
+            ErrorResponse.error("25001", "ALTER SYSTEM cannot run inside a transaction block");
+
+    static final ErrorResponse ALTER_SYSTEM_IN_CODE =
+            ErrorResponse.error("25001", "ALTER SYSTEM cannot be executed from a function");
+
     private static final Set<String> ROLE_OBJECTS = Builtins.words("role user group");
     private static final Set<String> SERVER_ROLES =
             Builtins.words("pg_execute_server_program pg_read_server_files pg_write_server_files");
@@ -44,7 +51,6 @@ public final class Refusals {
     /** Checks the object and its name in {@code CREATE}, {@code ALTER} or {@code DROP}. */
     static @Nullable ErrorResponse ofDefinition(Token verb, Token object, Token name) {
         return switch (verb.text() + " " + object.text()) {
-            case "alter system" -> refuse("ALTER SYSTEM", "it would change only one node; use ENGINE_OPTIONS");
             case "create tablespace" -> refuse("CREATE TABLESPACE", "its directory would exist on only one node");
             case "alter database", "drop database" ->
                 name.text().equals(PostgresServer.METADATA_DATABASE)

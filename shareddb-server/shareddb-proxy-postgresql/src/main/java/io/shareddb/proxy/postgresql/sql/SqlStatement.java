@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.sql;
 
+import io.shareddb.engine.postgresql.server.AlterSystem;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.core.ReadHint;
 import io.shareddb.proxy.core.SwitchoverHold;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param preparedNames the operands of {@code PREPARE}, {@code EXECUTE} and {@code DEALLOCATE}
  * @param lengthy whether the text contains DDL, maintenance, {@code COPY}, {@code DO} or an unknown statement
  * @param refusal the reason why the text must not run; null if it may run
+ * @param alterSystem the text's only statement if that is {@code ALTER SYSTEM}; otherwise null
  */
 public record SqlStatement(
         String text,
@@ -24,7 +26,8 @@ public record SqlStatement(
         List<String> preparedNames,
         ReadHint hint,
         boolean lengthy,
-        @Nullable ErrorResponse refusal) {
+        @Nullable ErrorResponse refusal,
+        @Nullable AlterSystem alterSystem) {
     /** A prepared statement or portal whose text the proxy does not have. */
     public static final SqlStatement UNKNOWN = of(Effects.of(Effect.CALLS, Effect.COMMITS, Effect.RUNS_DEFERRED));
 
@@ -37,13 +40,13 @@ public record SqlStatement(
 
     /** Returns a statement without text. */
     public static SqlStatement of(Effects effects) {
-        return new SqlStatement("", effects, new Names(), List.of(), List.of(), ReadHint.NONE, false, null);
+        return new SqlStatement("", effects, new Names(), List.of(), List.of(), ReadHint.NONE, false, null, null);
     }
 
     /** Returns a copy for a text that the engine may split into other tokens than the classifier did. */
     public SqlStatement asOpaque() {
         Effects all = effects.with(Effects.OPAQUE).with(Effects.of(Effect.COMMITS));
-        return new SqlStatement(text, all, names, customSettings, preparedNames, hint, lengthy, refusal);
+        return new SqlStatement(text, all, names, customSettings, preparedNames, hint, lengthy, refusal, alterSystem);
     }
 
     public boolean has(Effect effect) {
@@ -63,6 +66,7 @@ public record SqlStatement(
     public int heapBytes() {
         return OVERHEAD_BYTES
                 + 2 * (text.length() + Integer.BYTES * names.count())
-                + NAME_BYTES * (customSettings.size() + preparedNames.size());
+                + NAME_BYTES * (customSettings.size() + preparedNames.size())
+                + (alterSystem == null ? 0 : 2 * alterSystem.value().orElse("").length());
     }
 }

@@ -81,7 +81,7 @@ class ClassifierTest {
                 "DROP DATABASE IF EXISTS shareddb",
                 "CREATE TABLESPACE a LOCATION '/a'",
                 "ALTER SUBSCRIPTION a SET (synchronous_commit = off)",
-                "ALTER SYSTEM SET fsync = off",
+                "SELECT 1; ALTER SYSTEM SET fsync = off",
                 "SELECT pg_promote()"
             })
     void escapeIsRefused(String sql) {
