@@ -58,8 +58,8 @@ final class SettingPolicy {
                             + "|synchronized_standby_slots",
                     "replication depends on it" + NODE_ONLY),
             new Rule(
-                    ".*_(command|library|libraries|path|directory|dir|file|keyfile|provider)|dynamic_shared_memory_type"
-                            + "|.*\\..*(file|director|path|command|librar|role).*",
+                    "(?!search_).*_(command|library|libraries|path|directory|dir|file|keyfile|provider)"
+                            + "|dynamic_shared_memory_type|.*\\..*(file|director|path|command|librar|role).*",
                     "it gives access to a node's files, programs or roles" + NODE_ONLY),
             new Rule(
                     "logging_collector|log_(destination|filename|file_mode|rotation_.*|truncate_on_rotation)"
