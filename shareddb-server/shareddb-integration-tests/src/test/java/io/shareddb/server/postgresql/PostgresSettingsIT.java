@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -153,7 +154,8 @@ class PostgresSettingsIT {
             notes.assertEverywhere("raised");
             assertEverywhere(cluster, "SHOW max_connections", "310");
 
-            first.execute("ALTER SYSTEM SET max_connections = 100");
+            first.execute("ALTER SYSTEM SET max_connections = 40");
+            assertThat(countPossibleSessions(first)).isBetween(15, 28);
             TestNode second = cluster.follower();
             shareddb(first, "engine-setting", "set", "shared_buffers=8000GB", "--node", second.name());
             Repairs before = Repairs.of(second);
@@ -204,6 +206,21 @@ class PostgresSettingsIT {
             restart(cluster, cluster.node(0));
             assertEverywhere(cluster, "SHOW intervalstyle", "postgres");
         }
+    }
+
+    private static int countPossibleSessions(TestNode node) throws SQLException {
+        List<Connection> sessions = new ArrayList<>();
+        try {
+            while (sessions.size() < 50) {
+                sessions.add(node.connect(DATABASE));
+            }
+        } catch (SQLException e) {
+            assertThat(e.getSQLState()).as("%s", e).isEqualTo("53300");
+        }
+        for (Connection session : sessions) {
+            session.close();
+        }
+        return sessions.size();
     }
 
     private static void restart(TestCluster cluster, TestNode node) throws IOException {

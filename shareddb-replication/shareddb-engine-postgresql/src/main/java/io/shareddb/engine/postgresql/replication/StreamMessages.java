@@ -38,6 +38,8 @@ final class StreamMessages {
                         PostgresServer.OPERATOR_ROLE,
                         "replication",
                         "true",
+                        "idle_session_timeout",
+                        "0",
                         "application_name",
                         applicationName))
                 .write(out);

@@ -12,11 +12,14 @@ import org.slf4j.LoggerFactory;
 final class ModuleSettings {
     private static final Logger log = LoggerFactory.getLogger(ModuleSettings.class);
 
-    /** Lets the engine parse a value that no session can assign, as far as the setting's type allows. */
+    /**
+     * Lets the engine parse a value that no session can assign, as far as the setting's type allows. The offset keeps
+     * the planner from evaluating the casts of all branches.
+     */
     private static final String CHECK_TYPE = """
             SELECT CASE WHEN vartype = 'enum' THEN array_to_string(enumvals, ', ')
                     ELSE concat('a number from ', min_val, ' to ', max_val, ' ' || unit) END
-            FROM pg_settings, CAST(? AS text) value WHERE name = ? AND NOT CASE vartype
+            FROM pg_settings, (SELECT ?::text AS value OFFSET 0) given WHERE name = ? AND NOT CASE vartype
                 WHEN 'bool' THEN value::boolean IS NOT NULL
                 WHEN 'enum' THEN lower(value) = ANY (enumvals)
                 WHEN 'string' THEN true
