@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.junit.NodeMode;
 import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -141,7 +142,7 @@ class PostgresSettingsIT {
     @Test
     @ExpectedLog("has higher limits|did not start with the new value")
     void limitsAndBadValuesCostNoNode() throws Exception {
-        try (TestCluster cluster = builder().start()) {
+        try (TestCluster cluster = builder().mode(NodeMode.PROCESS).start()) {
             Notes notes = Notes.create(cluster, DATABASE);
             TestNode first = cluster.follower();
             first.execute("ALTER SYSTEM SET max_connections = 310");

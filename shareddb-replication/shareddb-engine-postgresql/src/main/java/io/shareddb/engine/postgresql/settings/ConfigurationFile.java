@@ -34,12 +34,14 @@ public final class ConfigurationFile {
     private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final String LOAD_TIME = "SELECT pg_conf_load_time()::text";
+    private static final String VALUE_AT_RESTART = """
+            SELECT CASE WHEN ? THEN boot_val ELSE setting END FROM pg_settings
+            WHERE name = ? AND context = 'postmaster'""";
 
     private final NodeConfiguration configuration;
     private final Path path;
     private final ServerSettings commandLine;
     private final ServerSettings started;
-    private final Set<String> everPending = new TreeSet<>(); // Guarded by this.
     private volatile Map<String, String> loaded;
     private volatile int sessionLimit;
 
@@ -83,18 +85,18 @@ public final class ConfigurationFile {
     synchronized void update(ServerSettings wanted, Connection operator) throws IOException, SQLException {
         sessionLimit = Math.min(started.sessionLimit(), wanted.sessionLimit());
         Map<String, String> values = configuration.changeable(wanted, false);
-        Map<String, String> next = configuration.changeable(wanted.atLeast(configuration.limits()), true);
-        Set<String> changed = StartValues.differences(configuration.changeable(started, true), next);
-        everPending.addAll(changed);
-        for (String name : everPending) {
-            // The server clears pending_restart only when it finds the running value in the file.
-            String column = changed.contains(name) ? "boot_val" : "setting";
-            values.put(
-                    name,
-                    changed.contains(name) && next.containsKey(name)
-                            ? next.get(name)
-                            : Sql.column(operator, "SELECT " + column + " FROM pg_settings WHERE name = ?", name)
-                                    .getFirst());
+        ServerSettings next = wanted.atLeast(configuration.limits());
+        Map<String, String> atRestart = configuration.changeable(next, true);
+        Set<String> changed = StartValues.differences(configuration.changeable(started, true), atRestart);
+        atRestart.keySet().retainAll(changed);
+        values.putAll(atRestart);
+        // The server updates pending_restart only for a setting that it finds in the file, so those stay there.
+        Set<String> absent = new TreeSet<>(changed);
+        absent.addAll(loaded.keySet());
+        absent.removeAll(values.keySet());
+        for (String name : absent) {
+            boolean reset = started.values().containsKey(name) && !next.values().containsKey(name);
+            Sql.column(operator, VALUE_AT_RESTART, reset, name).forEach(value -> values.put(name, value));
         }
         if (!values.equals(loaded)) {
             write(values);
