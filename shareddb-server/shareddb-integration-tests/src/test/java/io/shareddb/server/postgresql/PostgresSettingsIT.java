@@ -115,6 +115,10 @@ class PostgresSettingsIT {
     }
 
     private static void checkPrivileges(TestCluster cluster) throws SQLException {
+        // A dump contains the privileges that differ from the initial ones.
+        assertEverywhere(cluster, """
+                SELECT proacl = initprivs FROM pg_proc JOIN pg_init_privs ON objoid = oid
+                WHERE proname = 'pg_reload_conf'""", "t");
         cluster.leader().execute("CREATE ROLE app", "GRANT app TO CURRENT_USER");
         try (Connection app = cluster.follower().connect(DATABASE)) {
             Sql.execute(app, "SET ROLE app");

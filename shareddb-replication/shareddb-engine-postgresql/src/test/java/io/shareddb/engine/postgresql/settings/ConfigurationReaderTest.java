@@ -32,7 +32,10 @@ class ConfigurationReaderTest {
                 """);
         assertThat(reader.values())
                 .isEqualTo(Map.of(
-                        "timezone", "Europe/Berlin", "jit", "off", "log_line_prefix", "a'b'c # A$ ", "search_path", ""));
+                        "timezone", "Europe/Berlin",
+                        "jit", "off",
+                        "log_line_prefix", "a'b'c # A$ ",
+                        "search_path", ""));
         assertThat(reader.problems()).isEmpty();
     }
 
