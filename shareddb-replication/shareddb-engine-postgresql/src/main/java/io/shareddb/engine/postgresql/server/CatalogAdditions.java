@@ -7,14 +7,13 @@ import java.sql.SQLException;
 public final class CatalogAdditions {
     /**
      * Scripts follow {@code ALTER SYSTEM} with a reload, which only a superuser may request by default. The privilege
-     * counts as an initial one, so that no dump contains it.
+     * counts as an initial one, so that no dump contains it. Its grantor is the first superuser, whose OID is 10.
      */
     private static final String ALLOW_RELOAD = """
             GRANT EXECUTE ON FUNCTION pg_reload_conf() TO pg_signal_backend;
             UPDATE pg_init_privs
-            SET initprivs = initprivs || makeaclitem('pg_signal_backend'::regrole, proowner, 'EXECUTE', false)
-            FROM pg_proc p WHERE p.oid = 'pg_reload_conf()'::regprocedure AND (classoid, objoid) = (p.tableoid, p.oid)
-            """;
+            SET initprivs = initprivs || makeaclitem('pg_signal_backend'::regrole, 10, 'EXECUTE', false)
+            WHERE classoid = 'pg_proc'::regclass AND objoid = 'pg_reload_conf()'::regprocedure""";
 
     private static final String ALLOWS_RELOAD =
             "SELECT has_function_privilege('pg_signal_backend', 'pg_reload_conf()', 'EXECUTE')";
