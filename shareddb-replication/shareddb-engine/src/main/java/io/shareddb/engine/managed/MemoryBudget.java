@@ -20,7 +20,7 @@ public final class MemoryBudget {
 
     private final long limit;
     private final long operator;
-    private final long liveCache;
+    private long liveCache; // Guarded by this.
     private long reserved; // Guarded by this.
 
     /**
@@ -50,6 +50,16 @@ public final class MemoryBudget {
     public static long sizeLiveCache(long limit, double share, int defaultCache) {
         long spare = (long) ((limit - SMALL_NODE) * share);
         return Math.max(Math.min(defaultCache, limit / 4), spare / CACHE_STEP * CACHE_STEP);
+    }
+
+    /** Returns the largest cache that the live engine can have, given the memory that it needs beside the cache. */
+    public long maxLiveCache(int overhead) {
+        return limit - operator - overhead;
+    }
+
+    /** Records that the live engine's cache has a new size. */
+    public synchronized void resizeLiveCache(long size) {
+        liveCache = size;
     }
 
     public synchronized boolean fits(Demand demand) {

@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.mysql.variables.VariableRules;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
@@ -40,7 +42,7 @@ public abstract class SqlEngine implements MySqlAdministration {
     private final Terms terms;
     private final SessionDialect sessions;
 
-    private final GlobalVariables variables;
+    private volatile VariableSync variables;
     private final EmptiedTables emptiedTables;
     private final EventStates events = new EventStates();
     private volatile long lastVariableScanNanos = System.nanoTime();
@@ -80,7 +82,7 @@ public abstract class SqlEngine implements MySqlAdministration {
         this.access = access;
         this.terms = terms;
         this.sessions = sessions;
-        this.variables = new GlobalVariables(refused, terms.supportsPersist());
+        this.variables = new VariableSync(new VariableRules(refused), terms.supportsPersist(), null);
         this.emptiedTables = new EmptiedTables(access);
     }
 
@@ -285,8 +287,14 @@ public abstract class SqlEngine implements MySqlAdministration {
     }
 
     /** Returns the global variables that clients have set on any node. */
-    protected final GlobalVariables variables() {
+    protected final VariableSync variables() {
         return variables;
+    }
+
+    /** Replaces the variables of this new instance with those of the engine's node, and returns this instance. */
+    final SqlEngine using(VariableSync shared) {
+        variables = shared;
+        return this;
     }
 
     @Override
@@ -307,6 +315,8 @@ public abstract class SqlEngine implements MySqlAdministration {
             }
         } catch (EngineException e) {
             log.debug("cannot replicate global variables: {}", e.getMessage());
+        } catch (ProblemException e) {
+            log.warn("undid a change of global variables: {}", e.getMessage());
         }
     }
 

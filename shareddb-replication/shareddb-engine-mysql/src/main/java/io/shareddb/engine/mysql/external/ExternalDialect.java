@@ -13,6 +13,9 @@ public interface ExternalDialect {
 
     MySqlFlavor flavor();
 
+    /** Returns whether the engine starts with the values of {@code SET PERSIST}. */
+    boolean persistsVariables();
+
     /** Returns the engine's position in the history of its cluster. */
     EngineProgress progress(AdminSession session);
 

@@ -1,5 +1,9 @@
 package io.shareddb.engine.mysql.external;
 
+import io.shareddb.engine.mysql.admin.MySqlConfigurator;
+import io.shareddb.engine.mysql.flavor.MySqlAdministration;
+import io.shareddb.engine.settings.EngineConfigurator;
+import io.shareddb.engine.mysql.variables.EngineStart;
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.DataDirectory;
@@ -60,6 +64,7 @@ public final class ExternalEngine implements MySqlProcess {
 
     private final ExternalEngineConfig config;
     private final ExternalDialect dialect;
+    private final MySqlConfigurator configurator;
     private volatile Supplier<EnginePosition> committedPosition;
     private volatile boolean alive;
     private volatile CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
@@ -83,6 +88,11 @@ public final class ExternalEngine implements MySqlProcess {
         this.config = config;
         this.dialect = dialect(config, flavor);
         this.committedPosition = () -> flavor.parsePosition("");
+        this.configurator = new MySqlConfigurator(
+                flavor,
+                this::access,
+                new EngineStart.External(
+                        config.passwordFile().file().resolveSibling("engine.baseline"), dialect.persistsVariables()));
     }
 
     /**
@@ -530,6 +540,21 @@ public final class ExternalEngine implements MySqlProcess {
     @Override
     public MySqlFlavor flavor() {
         return dialect.flavor();
+    }
+
+    @Override
+    public MySqlAdministration administer() {
+        return configurator.administer();
+    }
+
+    @Override
+    public Optional<EngineConfigurator> configurator() {
+        return Optional.of(configurator);
+    }
+
+    @Override
+    public void attributeVariableChanges(String account) {
+        configurator.attributeChanges(account);
     }
 
     /** Disconnects without changing the engine. Call {@link #stop} first. */

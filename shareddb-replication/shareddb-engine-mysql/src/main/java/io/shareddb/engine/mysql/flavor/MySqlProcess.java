@@ -60,7 +60,8 @@ public interface MySqlProcess extends EngineProcess {
     }
 
     @Override
-    default MySqlAdministration administer() {
-        return flavor().administer(access());
-    }
+    MySqlAdministration administer();
+
+    /** Names the account whose statement has just set global variables, for the audit log. Does not block. */
+    void attributeVariableChanges(String account);
 }

@@ -1,5 +1,11 @@
 package io.shareddb.engine.mysql.managed;
 
+import io.shareddb.engine.mysql.admin.MySqlConfigurator;
+import io.shareddb.engine.mysql.flavor.MySqlAdministration;
+import io.shareddb.engine.settings.EngineConfigurator;
+import io.shareddb.engine.settings.StartValues;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.DataDirectory;
@@ -84,6 +90,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private final EngineProgram program;
     private final MySqlFlavor flavor;
     private final ManagedFileSnapshots snapshots;
+    private final ManagedStart settings;
+    private final MySqlConfigurator configurator;
+    private final AtomicInteger killCount = new AtomicInteger();
     private final PowerLossCheck powerLoss; // guarded by this
     private volatile Optional<String> distrustReason = Optional.empty();
     private volatile @Nullable StartedProcess lastStarted; // the last process that completed its start
@@ -116,6 +125,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         this.powerLoss =
                 new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.marker());
         this.snapshots = new ManagedFileSnapshots(config, memory, data.path(), flavor, this::access, this::replaceData);
+        this.settings = new ManagedStart(
+                config.directory(), memory, config.binaries().scratchDemand().overhead(), config.bufferPoolMegabytes());
+        this.configurator = new MySqlConfigurator(flavor, this::access, settings);
     }
 
     /** Returns the flavors of all products that can run as a managed engine. */
@@ -151,12 +163,10 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                     () -> program.truncateUncommitted(data.path(), committedPosition));
         }
         boolean upgrades = EngineFiles.call("cannot write to " + data.path(), data::beginUpgrade);
-        launch(needsAccounts);
+        int killsBefore = killCount.get();
         try {
-            if (upgrades) {
-                upgrade(needsAccounts);
-            }
-            awaitReady();
+            settings.run(
+                    options -> launchAndAwait(options, needsAccounts, upgrades), () -> killCount.get() != killsBefore);
             if (crashed && config.binaries().product() == EngineBinaries.Product.MARIADB && hasPreparedTransactions()) {
                 distrustReason = Optional.of("a crash has left an XA transaction that may contradict the log");
             }
@@ -188,6 +198,20 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         return initialized;
     }
 
+    private void launchAndAwait(List<String> clusterOptions, boolean needsAccounts, boolean upgrades)
+            throws InterruptedException {
+        launch(clusterOptions, needsAccounts);
+        try {
+            if (upgrades) {
+                upgrade(clusterOptions, needsAccounts);
+            }
+            awaitReady();
+        } catch (EngineException e) {
+            Objects.requireNonNull(process).kill();
+            throw e;
+        }
+    }
+
     /** MariaDB's recovery leaves an XA transaction prepared, whether or not the binlog commits it (MDEV-21469). */
     private boolean hasPreparedTransactions() {
         try (AdminSession session = AdminSession.open(access().administration(), config.stallTimeout())) {
@@ -196,7 +220,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     }
 
     /** Upgrades the data of the launched engine. A failure is no sign of damage, and must not lead to a reseed. */
-    private void upgrade(boolean needsAccounts) throws InterruptedException {
+    private void upgrade(List<String> clusterOptions, boolean needsAccounts) throws InterruptedException {
         upgradeProgress = "upgrading the data to " + config.binaries().describe();
         log.info("{}", upgradeProgress);
         try {
@@ -205,7 +229,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 program.upgrade(config.binaries(), access(), config.directory());
                 stopCleanly();
                 distrustReason = powerLoss.beforeStart();
-                launch(needsAccounts);
+                launch(clusterOptions, needsAccounts);
             }
         } catch (IOException | EngineException e) {
             throw new EngineException("failed while " + upgradeProgress + ": " + FailureText.of(e), e);
@@ -245,7 +269,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 this::kill); // the next start recreates the account
     }
 
-    private void launch(boolean createAccounts) {
+    private void launch(List<String> clusterOptions, boolean createAccounts) {
         Path directory = config.directory();
         Path initFile = directory.resolve("engine-init.sql");
         Credentials operator = EngineAccess.newOperator();
@@ -254,7 +278,8 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         List<String> options = program.options(config.binaries(), operatorPort);
         process = EngineFiles.call("cannot start " + config.binaries().server(), () -> {
             InitFile.writeOwnerOnly(initFile, program.initFileSql(operator, config.clients(), createAccounts));
-            List<String> command = EngineOptions.of(config, options, data.path(), initFile);
+            List<String> command = new ArrayList<>(EngineOptions.of(config, options, data.path(), initFile));
+            command.addAll(clusterOptions);
             ChildProcess started = ChildProcess.start(command, directory, ChildProcess.NO_INPUT, logFile());
             if (expendable) {
                 ChildProcess.makeExpendable(started.pid());
@@ -408,6 +433,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     @Override
     public void kill() {
+        killCount.incrementAndGet();
         ChildProcess running = process;
         if (running != null) {
             running.kill();
@@ -516,6 +542,26 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     @Override
     public MySqlFlavor flavor() {
         return flavor;
+    }
+
+    @Override
+    public MySqlAdministration administer() {
+        return configurator.administer();
+    }
+
+    @Override
+    public Optional<EngineConfigurator> configurator() {
+        return Optional.of(configurator);
+    }
+
+    @Override
+    public void attributeVariableChanges(String account) {
+        configurator.attributeChanges(account);
+    }
+
+    @Override
+    public Optional<StartValues> startValues() {
+        return Optional.of(settings.values());
     }
 
     @Override

@@ -11,11 +11,16 @@ import java.util.Set;
  *
  * @param statements the refused statements, identified by their first words
  * @param variables the system variables that clients may not set
+ * @param globalVariables the further variables whose global values clients may not set
  * @param tables the system tables that replication depends on and that clients may not write to
  * @param hints lower-case words, at least one of which occurs in every text that these rules refuse
  */
 public record RefusalTable(
-        List<Statement> statements, List<Variable> variables, Set<String> tables, List<String> hints) {
+        List<Statement> statements,
+        List<Variable> variables,
+        List<Variable> globalVariables,
+        Set<String> tables,
+        List<String> hints) {
 
     /** Matches a statement that ends after its first word. */
     public static final String END_OF_STATEMENT = "";
@@ -43,6 +48,9 @@ public record RefusalTable(
             .map(user -> user.toUpperCase(Locale.ROOT))
             .toList();
 
+    /** The reason for each variable whose value may be a password or a key. */
+    public static final String SECRET_REASON = "backups must not hold a password or a key; use the engine's options";
+
     static final String ACCOUNT_REASON = "the cluster administers its engines with that account";
 
     static final String SYSTEM_DATABASE_REASON = "it holds the accounts and the engine's replication position";
@@ -53,6 +61,7 @@ public record RefusalTable(
     public RefusalTable {
         statements = List.copyOf(statements);
         variables = List.copyOf(variables);
+        globalVariables = List.copyOf(globalVariables);
         tables = Set.copyOf(tables);
         hints = List.copyOf(hints);
     }
@@ -72,11 +81,14 @@ public record RefusalTable(
     /**
      * A rule that refuses assignments to a system variable.
      *
-     * @param name the full name, or a prefix followed by {@code *}
+     * @param name the full name; a leading or trailing {@code *} is a wildcard
      * @param allowed the values that may still be assigned, because the cluster requires them anyway
      */
     public record Variable(String name, Set<String> allowed, String reason) {
         boolean matches(String variable) {
+            if (name.startsWith("*")) {
+                return variable.endsWith(name.substring(1));
+            }
             return name.endsWith("*")
                     ? variable.startsWith(name.substring(0, name.length() - 1))
                     : variable.equals(name);
@@ -87,6 +99,14 @@ public record RefusalTable(
         return variables.stream()
                 .filter(variable -> variable.matches(upperName))
                 .findFirst();
+    }
+
+    /** Returns the rule that refuses an assignment to the global value of a variable. */
+    public Optional<Variable> globalVariable(String upperName) {
+        return globalVariables.stream()
+                .filter(variable -> variable.matches(upperName))
+                .findFirst()
+                .or(() -> variable(upperName));
     }
 
     /** Returns whether the current token is the name of an account that belongs to the node. */

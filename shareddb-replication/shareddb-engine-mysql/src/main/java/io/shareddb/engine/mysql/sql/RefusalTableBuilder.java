@@ -21,6 +21,7 @@ public final class RefusalTableBuilder {
 
     private final List<Statement> statements = new ArrayList<>();
     private final List<Variable> variables = new ArrayList<>();
+    private final List<Variable> globalVariables = new ArrayList<>();
     private final Set<String> tables = new HashSet<>();
     private final List<String> hints = new ArrayList<>();
 
@@ -32,6 +33,7 @@ public final class RefusalTableBuilder {
     public RefusalTableBuilder(String product) {
         addCommonStatements(product);
         addCommonVariables();
+        addCommonGlobalVariables();
         tables("SHAREDDB_VARIABLES");
         hints("sql_log_ binlog flush_log_at gtid server read_only event_scheduler secure_transport");
         hints("slave replica relay_log master expire_logs offline_mode reset purge restart plugin component shutdown");
@@ -78,6 +80,35 @@ public final class RefusalTableBuilder {
         variables("OFFLINE_MODE", SHUTDOWN_REASON);
     }
 
+    private void addCommonGlobalVariables() {
+        globalVariables(
+                "*_PWD *_TOKEN *_FILEKEY *_SECRET *_SECRET_KEY *_ACCESS_KEY *_SECRET_ID REPORT_PASSWORD WSREP_SST_AUTH",
+                RefusalTable.SECRET_REASON);
+        globalVariables(
+                "*_FILE *_FILENAME *_DIR *_DIRS *_DIRECTORY *_DIRECTORIES *TMPDIR *_PATH KEYRING_*",
+                "it would give access to the files of a node; use the engine's options");
+        globalVariables("SSL_* TLS_* ADMIN_*", "the nodes manage the connections to their engines");
+        globalVariables("PROXY_PROTOCOL_NETWORKS", "it would let a client claim the address of the operator");
+        globalVariables("LOG_RAW", "it would log the password of the operator");
+        globalVariables("LOG_ERROR_SERVICES", "it loads code into the engine; use the engine's options");
+        globalVariables("INNODB_STRICT_MODE", "the cluster sets it according to the role of each node; set it per session");
+        globalVariables(
+                "WSREP_* RBR_EXEC_MODE SERVER_ID_BITS MAX_RELAY_LOG_SIZE READ_BINLOG_SPEED_LIMIT MASTER_INFO_REPOSITORY"
+                        + " TRANSACTION_WRITE_SET_EXTRACTION LOG_BIN_USE_V1_ROW_EVENTS INNODB_REPLICATION_DELAY",
+                REPLICATION_REASON);
+        globalVariables(
+                "INNODB_PAGE_SIZE ARIA_BLOCK_SIZE LOWER_CASE_TABLE_NAMES",
+                "it defines the data files; use the engine's options");
+        globalVariables("INNODB_BUFFER_POOL_SIZE_AUTO_MIN", "one node would shrink the buffer pools of all nodes");
+        hints("global persist");
+    }
+
+    private void globalVariables(String names, String reason) {
+        for (String name : split(names)) {
+            globalVariables.add(new Variable(name, Set.of(), reason));
+        }
+    }
+
     /**
      * Refuses the statements that start with one of {@code firstWords} and continue with one of {@code secondWords}.
      */
@@ -115,7 +146,7 @@ public final class RefusalTableBuilder {
     }
 
     public RefusalTable build() {
-        return new RefusalTable(statements, variables, tables, hints);
+        return new RefusalTable(statements, variables, globalVariables, tables, hints);
     }
 
     private static List<String> split(String words) {

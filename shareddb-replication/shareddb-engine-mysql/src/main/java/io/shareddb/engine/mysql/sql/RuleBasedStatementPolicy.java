@@ -360,7 +360,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 tokens.advance();
             }
             boolean named = tokens.kind() == Kind.WORD || tokens.kind() == Kind.NAME;
-            return named && table.variable(tokens.upperName()).isEmpty();
+            return named && table.globalVariable(tokens.upperName()).isEmpty();
         }
 
         private String secondWord() {
@@ -415,8 +415,19 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             if (!forStatement) {
                 returnTo(mark);
             }
+            boolean globalKeyword = false; // A scope keyword applies until the next one.
             do {
                 mark = tokens.mark();
+                tokens.advance();
+                boolean prefixed = tokens.kind() == Kind.SYSTEM_VARIABLE;
+                if (prefixed) {
+                    tokens.advance();
+                }
+                boolean global = tokens.is("GLOBAL") || tokens.is("PERSIST") || tokens.is("PERSIST_ONLY");
+                if (!prefixed && (global || tokens.is("SESSION") || tokens.is("LOCAL"))) {
+                    globalKeyword = global;
+                }
+                returnTo(mark);
                 String variable = readTarget();
                 if (operatorNamed) { // This is SET PASSWORD FOR the operator.
                     return Optional.of(operatorAccountRefusal());
@@ -428,7 +439,9 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     returnTo(mark);
                     return Optional.empty();
                 }
-                Optional<Refusal> refused = table.variable(variable).flatMap(this::checkValue);
+                Optional<Variable> rule =
+                        (prefixed ? global : globalKeyword) ? table.globalVariable(variable) : table.variable(variable);
+                Optional<Refusal> refused = rule.flatMap(found -> checkValue(variable, found));
                 if (refused.isPresent()) {
                     return refused;
                 }
@@ -470,7 +483,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return notSystemVariable || local ? "@" : name;
         }
 
-        private Optional<Refusal> checkValue(Variable variable) {
+        private Optional<Refusal> checkValue(String name, Variable variable) {
             int mark = tokens.mark();
             tokens.advance();
             String value = tokens.kind() == Kind.WORD || tokens.kind() == Kind.STRING ? tokens.upperName() : "?";
@@ -480,7 +493,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             returnTo(mark);
             return singleToken && variable.allowed().contains(value)
                     ? Optional.empty()
-                    : Optional.of(new Refusal("SET " + variable.name().toLowerCase(Locale.ROOT), variable.reason()));
+                    : Optional.of(new Refusal("SET " + name.toLowerCase(Locale.ROOT), variable.reason()));
         }
 
         /**

@@ -56,6 +56,11 @@ public final class MariaDbExternalDialect implements ExternalDialect {
         return new MariaDbFlavor();
     }
 
+    @Override
+    public boolean persistsVariables() {
+        return false;
+    }
+
     /**
      * Returns the latest GTID. Its {@code server_id} grows with each epoch, and its sequence number grows with each
      * transaction.

@@ -38,6 +38,11 @@ public final class MySqlExternalDialect implements ExternalDialect {
         return new OracleMySqlFlavor();
     }
 
+    @Override
+    public boolean persistsVariables() {
+        return true;
+    }
+
     /** Counts the executed transactions of each source UUID. */
     @Override
     public EngineProgress progress(AdminSession session) {
