@@ -145,6 +145,7 @@ public final class ResponseStream {
     private boolean eofPending;
     private long rows;
     private boolean held;
+    private @Nullable ErrPacket lastResultError;
     private boolean resultReleased;
     private boolean nothingForwarded = true;
     private boolean awaitingFile;
@@ -242,6 +243,12 @@ public final class ResponseStream {
             resultReleased = true;
             processInput();
         }
+    }
+
+    /** Like {@link #release}, but the client gets {@code error} instead of the held OK, which must be the last one. */
+    public void releaseAs(ErrPacket error) {
+        lastResultError = error;
+        release();
     }
 
     /** Discards the rest of the response and notifies the listener. */
@@ -398,6 +405,12 @@ public final class ResponseStream {
         }
         resultReleased = false;
         forwardsRow = false;
+        if (lastResultError != null) {
+            insertPendingEof();
+            replace(length, lastResultError);
+            state = State.LAST_BODY;
+            return true;
+        }
         if (sessionFlags != null) {
             ok = ok.withStatus(new ServerStatus(
                     (ok.status().bits() ^ ok.status().sessionFlags().bits()) | sessionFlags.bits()));

@@ -200,6 +200,18 @@ class ResponseStreamTest {
         assertThat(events).containsExactly("ok 0-1-7", "done");
     }
 
+    @Test
+    void heldResultCanBeReplacedWithAnError() {
+        hold = true;
+        ResponseStream stream = stream(ResponseStream.ResponseType.RESULTS, ENGINE);
+        feed(stream, OK_GTID, 1000);
+
+        stream.releaseAs(new ErrPacket(1235, "42000", "x"));
+
+        assertThat(toClient).hasToString("0a000001" + "ffd304" + "233432303030" + "78");
+        assertThat(events).endsWith("done");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
     void heldResultIsForwardedOnlyAfterRelease(int size) {

@@ -1,5 +1,12 @@
 package io.shareddb.engine.mysql;
 
+import java.util.stream.Stream;
+import java.util.Map;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.variables.Assignments;
+import io.shareddb.engine.mysql.variables.VariableRules;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.BackupEngine;
@@ -89,12 +96,28 @@ record MySqlBackupEngine(EngineConfig config, Supplier<MySqlProcess> engine) imp
         if (config.external().isPresent() && TableNameCase.LOWER.equals(kind.variant())) {
             options.add("--" + TableNameCase.LOWER);
         }
-        DataOptions liveOptions = new DataOptions(options);
         return new ScratchProgram(
                 binaries.scratchDemand(),
                 (parent, megabytes) -> new MySqlScratchInstance(
                         ScratchEngine.start(
-                                binaries, config.cache(), liveOptions, new AdminPoolFactory(), parent, megabytes),
+                                binaries,
+                                config.cache(),
+                                new DataOptions(Stream.concat(options.stream(), fullTextOptions().stream())
+                                        .toList()),
+                                new AdminPoolFactory(),
+                                parent,
+                                megabytes),
                         () -> engine.get().access()));
+    }
+
+    /** Returns the options with which the live engine builds full-text indexes, which the cluster may have set. */
+    private List<String> fullTextOptions() {
+        try (AdminSession session = AdminSession.open(engine.get().access().administration(), Engine.READ_TIMEOUT)) {
+            Map<String, String> values = Assignments.read(session);
+            values.keySet().retainAll(VariableRules.FULL_TEXT);
+            return VariableRules.startOptions(values);
+        } catch (EngineException | ProblemException _) {
+            return List.of(); // A backup can be checked while the live engine is down.
+        }
     }
 }

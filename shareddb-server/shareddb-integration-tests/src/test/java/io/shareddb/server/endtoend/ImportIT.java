@@ -125,7 +125,7 @@ class ImportIT {
                             "`named`@",
                             "the database shareddb",
                             "shop.unlogged",
-                            "div_precision_increment")
+                            "now has the source's div_precision_increment=6")
                     .matches(output -> output.contains("wrong row of `shop`.`tags`") == program.startsWith("mariadbd"))
                     .doesNotContain("Dumping");
             execute(

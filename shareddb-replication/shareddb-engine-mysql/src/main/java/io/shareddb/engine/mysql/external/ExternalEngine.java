@@ -92,7 +92,7 @@ public final class ExternalEngine implements MySqlProcess {
                 flavor,
                 this::access,
                 new EngineStart.External(
-                        config.passwordFile().file().resolveSibling("engine.baseline"), dialect.persistsVariables()));
+                        config.passwordFile().path().resolveSibling("engine.baseline"), dialect.persistsVariables()));
     }
 
     /**

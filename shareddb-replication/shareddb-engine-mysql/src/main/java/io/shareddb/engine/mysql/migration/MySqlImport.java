@@ -173,8 +173,11 @@ public final class MySqlImport implements LiveImport {
             throws IOException, InterruptedException {
         Obstacles obstacles = new Obstacles(source, target);
         obstacles.requireAccess();
-        obstacles.checkServers(progress);
         List<String> existing = target.catalog().databases();
+        if (replaces || existing.isEmpty()) { // A cluster that is in use keeps its settings.
+            new SettingsCopy(source, target).run(progress);
+        }
+        obstacles.checkServers(progress);
         existing.forEach(name -> obstacles.addIf(!replaces, "the cluster already has the database " + name, "drop it"));
         Schema earlier = source.schema(table -> true);
         try (Snapshot snapshot = new Snapshot(options);

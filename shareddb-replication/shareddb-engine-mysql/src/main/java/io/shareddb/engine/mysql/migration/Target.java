@@ -76,6 +76,7 @@ final class Target extends Server {
     Target(LiveImport.Options options, String owner) throws IOException {
         super(options.target());
         this.owner = owner;
+        execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ"); // A comparison needs a snapshot.
         resetSettings();
     }
 

@@ -1,5 +1,8 @@
 package io.shareddb.engine.mysql.scratch;
 
+import java.util.TreeMap;
+import io.shareddb.engine.mysql.variables.Assignments;
+import io.shareddb.engine.mysql.variables.VariableRules;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -47,25 +50,22 @@ record ClusterContext(Supplier<EngineAccess> engine) {
      * @param scope {@code SESSION} or {@code GLOBAL}
      */
     List<String> settingsSql(String scope, ScratchEngine scratch) {
-        List<String> present = assignments(scratch.access());
-        return assignments(engine.get()).stream()
+        List<String> present = assignments(scratch.access(), scope);
+        return assignments(engine.get(), scope).stream()
                 .filter(assignment -> scope.equals("SESSION") || !present.contains(assignment)) // Some are read-only.
                 .map(assignment -> "SET " + scope + " " + assignment)
                 .toList();
     }
 
-    private static List<String> assignments(EngineAccess access) {
+    private static List<String> assignments(EngineAccess access, String scope) {
         try (AdminSession session = AdminSession.open(access.administration())) {
-            return session.rows("SHOW GLOBAL VARIABLES").stream()
-                    .filter(row -> INHERITED_VARIABLES.contains(AdminSession.text(row, "variable_name")))
-                    .map(row ->
-                            AdminSession.text(row, "variable_name") + "=" + literal(AdminSession.text(row, "value")))
+            return new TreeMap<>(Assignments.readAll(session))
+                    .entrySet().stream()
+                    .filter(entry -> INHERITED_VARIABLES.contains(entry.getKey())
+                            || (scope.equals("GLOBAL") && VariableRules.QUERY_RESULTS.contains(entry.getKey())))
+                    .map(entry -> entry.getKey() + "=" + Assignments.literal(entry.getValue()))
                     .toList();
         }
-    }
-
-    private static String literal(String value) {
-        return value.matches("\\d+") ? value : Quoting.string(value);
     }
 
     /**

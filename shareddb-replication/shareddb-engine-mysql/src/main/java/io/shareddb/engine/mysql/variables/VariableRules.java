@@ -24,7 +24,7 @@ public final class VariableRules {
             windowing_use_high_precision default_collation_for_utf8mb4 ft_boolean_syntax system_versioning_asof""");
 
     /** The variables that a full-text index is built and searched with. The engine reads them when it starts. */
-    private static final Set<String> FULL_TEXT = words("""
+    public static final Set<String> FULL_TEXT = words("""
             ft_min_word_len ft_max_word_len ft_query_expansion_limit innodb_ft_min_token_size innodb_ft_max_token_size
             ngram_token_size""");
 

@@ -29,6 +29,9 @@ public interface ClusterAccess {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
+    /** Names the account whose statement has just set global variables on this node's engine, for the audit log. */
+    default void attributeVariableChanges(String account) {}
+
     /** Returns whether this node's engine is known to have applied the last account change. */
     default boolean hasCurrentAccounts() {
         return topology().role().writable()

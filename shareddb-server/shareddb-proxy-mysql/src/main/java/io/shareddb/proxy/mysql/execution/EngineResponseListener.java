@@ -1,5 +1,8 @@
 package io.shareddb.proxy.mysql.execution;
 
+import java.util.Optional;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.capability.Capability;
@@ -217,6 +220,9 @@ final class EngineResponseListener extends ResponseListener {
     /** Holds the OK of {@code SET GLOBAL} or of a change to scheduled events until the new values are replicated. */
     private void replicateVariables() {
         backend.channel().config().setAutoRead(false);
+        if (request.statement().has(Statement.Effect.SETS_GLOBALS)) {
+            session.clusterAccess().attributeVariableChanges(session.user());
+        }
         session.cluster()
                 .replicateVariables()
                 .thenComposeAsync(
@@ -226,6 +232,9 @@ final class EngineResponseListener extends ResponseListener {
                         return; // The client or the backend has disconnected.
                     }
                     backend.channel().config().setAutoRead(true);
+                    if (failure != null && refusesSetting(failure)) {
+                        return;
+                    }
                     if (failure != null) {
                         log.warn(
                                 "global variables were set, but are not yet stored for all engines: {}",
@@ -234,6 +243,18 @@ final class EngineResponseListener extends ResponseListener {
                     boolean isLeader = session.cluster().role().writable();
                     applyStep(CommitPolicy.onVariablesStored(failure == null, isLeader));
                 }));
+    }
+
+    /** Answers with an error if the cluster has refused and undone a value that the engine had accepted. */
+    private boolean refusesSetting(Throwable failure) {
+        Optional<ProblemException> refusal = ProblemException.findIn(failure)
+                .filter(_ -> request.statement().has(Statement.Effect.SETS_GLOBALS));
+        refusal.ifPresent(cause -> {
+            stream().releaseAs(ProxyErrors.refused(
+                    new StatementPolicy.Refusal("this setting", cause.problem().detail())));
+            session.client().flush();
+        });
+        return refusal.isPresent();
     }
 
     private CompletionStage<?> broadcastVariables() {

@@ -123,6 +123,11 @@ final class HostedClusterAccess implements ClusterAccess {
         }
     }
 
+    @Override
+    public void attributeVariableChanges(String account) {
+        host.runningEngine().map(MySqlProcess::of).ifPresent(engine -> engine.attributeVariableChanges(account));
+    }
+
     private static String readSqlMode(DataSource source) {
         try (AdminSession session = AdminSession.open(source, ACCOUNT_SYNC_TIMEOUT)) {
             return session.value("SELECT @@GLOBAL.sql_mode");

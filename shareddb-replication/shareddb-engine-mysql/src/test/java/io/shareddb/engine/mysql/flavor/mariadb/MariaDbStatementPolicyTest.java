@@ -67,6 +67,10 @@ class MariaDbStatementPolicyTest {
                 "SET gtid_domain_id=2",
                 "SET server_id=7",
                 "SET GLOBAL read_only=0",
+            "SET GLOBAL general_log_file='/tmp/x'",
+            "SET @@global.innodb_tmpdir='/tmp'",
+            "SET GLOBAL max_connections=200, innodb_strict_mode=0",
+            "SET GLOBAL max_connections=200, @a=1, proxy_protocol_networks='*'",
                 "SET GLOBAL event_scheduler=OFF",
                 "SET GLOBAL require_secure_transport=ON",
                 "SET GLOBAL sync_binlog=0",
@@ -141,6 +145,9 @@ class MariaDbStatementPolicyTest {
                 "SET sql_log_bin",
                 "SET sql_log_bin=1",
                 "SET GLOBAL event_scheduler = ON",
+            "SET GLOBAL max_connections=200, SESSION innodb_strict_mode=0",
+            "SET @@global.max_connections=200, innodb_strict_mode=0",
+            "SET GLOBAL innodb_buffer_pool_dump_now=1",
                 "SET default_storage_engine=@saved",
                 "SET storage_engine='Aria'",
                 "SET SESSION binlog_format=ROW",
@@ -229,7 +236,7 @@ class MariaDbStatementPolicyTest {
     void refusalNamesStatementAndReason() {
         Refusal refusal =
                 refusalOf("SET @@GLOBAL.Rpl_Semi_Sync_Master_Timeout = 10").orElseThrow();
-        assertThat(refusal.statement()).isEqualTo("SET rpl_semi_sync_*");
+        assertThat(refusal.statement()).isEqualTo("SET rpl_semi_sync_master_timeout");
         assertThat(refusal.reason()).contains("commits must wait for a quorum");
         assertThat(refusalOf("shutdown").orElseThrow().statement()).isEqualTo("SHUTDOWN");
         assertThat(refusalOf("reset   master").orElseThrow().statement()).isEqualTo("RESET MASTER");
