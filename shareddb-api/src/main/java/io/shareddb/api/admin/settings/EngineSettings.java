@@ -136,7 +136,9 @@ public final class EngineSettings implements ClusterSettings {
      */
     public EngineChange prepare(Map<String, Optional<String>> values, String node) {
         EngineConfigurator engine = requireEngine();
-        Set<String> stored = local.store().values().setFor(node).keySet();
+        Set<String> stored = node.equals(StoredValues.ALL_NODES)
+                ? clusterValues().keySet()
+                : local.store().values().setFor(node).keySet();
         return onEngine(() -> EngineChange.validate(engine, values, node, stored));
     }
 
