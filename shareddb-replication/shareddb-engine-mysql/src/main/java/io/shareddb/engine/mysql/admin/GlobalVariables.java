@@ -49,9 +49,10 @@ public final class GlobalVariables {
             .flatMap(names -> names)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** A condition that selects the variables that can affect the success or the result of a DDL statement. */
-    static final String AFFECTS_DDL = "name IN ('automatic_sp_privileges','log_bin_trust_function_creators','"
-            + String.join("','", REPLAYED) + "')";
+    /** The variables that can affect the success or the result of a DDL statement. */
+    static final Set<String> AFFECTING_DDL = Stream.concat(
+                    REPLAYED.stream(), Stream.of("automatic_sp_privileges", "log_bin_trust_function_creators"))
+            .collect(Collectors.toUnmodifiableSet());
 
     private GlobalVariables() {}
 

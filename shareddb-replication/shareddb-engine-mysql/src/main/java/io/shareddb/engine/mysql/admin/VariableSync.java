@@ -76,7 +76,9 @@ public final class VariableSync {
 
     private final VariableRules rules;
     private final boolean supportsPersist;
-    private final @Nullable Node node; // Null outside a cluster, where a reset is an ordinary change.
+    /** Null for an engine that only replays, which takes no other variables than those that affect DDL. */
+    private final @Nullable Node node;
+
     private volatile boolean isLeader;
     private volatile State state = new State(Map.of(), Map.of(), Map.of(), Set.of(), Long.MAX_VALUE);
     // The remaining fields are guarded by this, so that an older value never overwrites a newer one.
@@ -126,7 +128,8 @@ public final class VariableSync {
         if (!GlobalVariables.hasTable(session)) {
             return lastChange;
         }
-        long newest = VariableTable.newest(session, GlobalVariables.AFFECTS_DDL);
+        long newest =
+                VariableTable.newest(session, "name IN ('" + String.join("','", GlobalVariables.AFFECTING_DDL) + "')");
         if (newest != lastChange || (applier == null && node != null)) {
             apply(session);
         }
@@ -135,6 +138,7 @@ public final class VariableSync {
 
     /** Gives the engine the cluster's values, also where a direct change on a follower has replaced one. */
     synchronized void apply(AdminSession session) {
+        long newest = VariableTable.newest(session, "TRUE");
         Scan scan = scan(session);
         List<Row> rows = readRows(session, scan.globals().keySet());
         Map<String, String> replicated = new LinkedHashMap<>();
@@ -165,7 +169,7 @@ public final class VariableSync {
             }
         }
         last = scan;
-        appliedChange = rows.isEmpty() ? 0 : rows.getLast().number();
+        appliedChange = newest;
         long maxPool = VariableApplier.maxPool(scan.globals());
         state = new State(replicated, targets, applier.refused(), applier.readOnly(), maxPool);
     }
@@ -175,7 +179,7 @@ public final class VariableSync {
         Map<String, Row> rows = new LinkedHashMap<>();
         for (Row row : VariableTable.read(session)) {
             String name = VariableRules.resolve(row.name(), present);
-            if (rules.refusal(name).isEmpty()) {
+            if (node == null ? GlobalVariables.AFFECTING_DDL.contains(name) : rules.refusal(name).isEmpty()) {
                 rows.remove(name);
                 rows.put(name, new Row(name, row.value(), row.number(), row.reset()));
             }

@@ -75,8 +75,8 @@ final class VariableTable {
                 tuples.add(tuple(RESET_PREFIX + row.name(), String.valueOf(row.number()), 0));
             }
         }
-        session.execute(
-                "REPLACE INTO " + GlobalVariables.TABLE + " (name, value, changed) VALUES " + String.join(", ", tuples));
+        session.execute("REPLACE INTO " + GlobalVariables.TABLE + " (name, value, changed) VALUES "
+                + String.join(", ", tuples));
     }
 
     private static String tuple(String name, String value, long number) {

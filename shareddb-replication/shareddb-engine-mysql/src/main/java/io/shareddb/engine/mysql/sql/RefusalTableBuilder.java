@@ -91,7 +91,7 @@ public final class RefusalTableBuilder {
         globalVariables("PROXY_PROTOCOL_NETWORKS", "it would let a client claim the address of the operator");
         globalVariables("LOG_RAW", "it would log the password of the operator");
         globalVariables("LOG_ERROR_SERVICES", "it loads code into the engine; use the engine's options");
-        globalVariables("INNODB_STRICT_MODE", "the cluster sets it according to the role of each node; set it per session");
+        globalVariables("INNODB_STRICT_MODE", "the cluster sets it according to each node's role; set it per session");
         globalVariables(
                 "WSREP_* RBR_EXEC_MODE SERVER_ID_BITS MAX_RELAY_LOG_SIZE READ_BINLOG_SPEED_LIMIT MASTER_INFO_REPOSITORY"
                         + " TRANSACTION_WRITE_SET_EXTRACTION LOG_BIN_USE_V1_ROW_EVENTS INNODB_REPLICATION_DELAY",

@@ -428,7 +428,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     globalKeyword = global;
                 }
                 returnTo(mark);
-                String variable = readTarget();
+                String variable = readTarget(global);
                 if (operatorNamed) { // This is SET PASSWORD FOR the operator.
                     return Optional.of(operatorAccountRefusal());
                 }
@@ -454,13 +454,14 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         /**
          * Reads the target of an assignment, up to and including {@code =}.
          *
+         * @param global whether the target starts with a global scope
          * @return the last part of the system variable's name in upper case, {@code "@"} for any other target, or an
          *     empty string if this is not an assignment
          */
-        private String readTarget() {
+        private String readTarget(boolean global) {
             String name = "";
             int identifierCount = 0;
-            boolean system = false;
+            boolean system = global;
             boolean notSystemVariable = false; // True for a user variable or a column of NEW.
             for (tokens.advance(); !tokens.isSymbol('='); tokens.advance()) {
                 operatorNamed |= RefusalTable.namesNodeUser(tokens);

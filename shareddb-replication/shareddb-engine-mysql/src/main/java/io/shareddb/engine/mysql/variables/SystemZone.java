@@ -78,7 +78,7 @@ public record SystemZone(List<Integer> offsets) {
 
     private static Stream<String> regions() {
         return ZoneId.getAvailableZoneIds().stream()
-                .filter(id -> id.matches("(Africa|America|Antarctica|Asia|Atlantic|Australia|Europe|Indian|Pacific)/.*"))
+                .filter(id -> id.matches("(Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific)/.*"))
                 .sorted();
     }
 

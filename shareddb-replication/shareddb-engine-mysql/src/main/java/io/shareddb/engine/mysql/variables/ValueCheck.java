@@ -34,7 +34,7 @@ public record ValueCheck(String name, Variable variable, Map<String, String> val
     private static final Map<String, List<String>> CHOICES = Map.of(
             "thread_handling", List.of("one-thread-per-connection", "pool-of-threads"),
             "innodb_flush_method", List.of("fsync", "O_DSYNC", "O_DIRECT", "O_DIRECT_NO_FSYNC"),
-            "myisam_recover_options", List.of("OFF", "DEFAULT", "BACKUP", "FORCE", "QUICK", "BACKUP,FORCE"));
+            "myisam_recover_options", List.of("OFF", "DEFAULT", "BACKUP", "FORCE", "BACKUP,FORCE", "BACKUP,QUICK"));
 
     /** Returns the value in the form in which the engine reports it, as far as that is known. */
     public String validate(AdminSession session, String text) {

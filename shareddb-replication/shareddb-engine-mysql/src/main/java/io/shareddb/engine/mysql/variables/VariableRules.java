@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.variables;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import io.shareddb.engine.settings.EngineSetting.Effect;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Classifies the global variables of one flavor by their lower-case names. Immutable. */
+/** Classifies the global variables of one flavor by their lower-case names. Thread-safe. */
 public final class VariableRules {
     public static final String BUFFER_POOL = "innodb_buffer_pool_size";
     public static final String TIME_ZONE = "time_zone";
@@ -83,6 +84,7 @@ public final class VariableRules {
             Map.entry("max_delayed_threads", "max_insert_delayed_threads"));
 
     private final RefusalTable refusals;
+    private final Map<String, Optional<String>> knownRefusals = new ConcurrentHashMap<>(); // Each scan asks for all.
 
     public VariableRules(RefusalTable refusals) {
         this.refusals = refusals;
@@ -94,6 +96,13 @@ public final class VariableRules {
 
     /** Returns the reason why the cluster keeps no value for a variable, even if the engine can change it. */
     public Optional<String> refusal(String name) {
+        return knownRefusals.computeIfAbsent(name, this::findRefusal);
+    }
+
+    private Optional<String> findRefusal(String name) {
+        if (name.equals("system_time_zone")) { // MySQL changes it with daylight saving time.
+            return Optional.of("it belongs to the machine; set time_zone");
+        }
         if (COMMANDS.test(name)) {
             return Optional.of("it is a command to a single engine; send it with SET GLOBAL");
         }

@@ -32,6 +32,8 @@ class MySqlStatementPolicyTest {
                 "SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '44db9d9b-e6ce-11f1-aaeb-02fc00000001:1-5'",
                 "SET SESSION session_track_gtids=OFF",
                 "SET GLOBAL super_read_only=OFF",
+            "SET GLOBAL validate_password.dictionary_file='/tmp/x'",
+            "SET PERSIST_ONLY innodb_page_size=4096",
                 "RESET BINARY LOGS AND GTIDS",
                 "RESET PERSIST",
                 "CHANGE REPLICATION SOURCE TO SOURCE_HOST='x'",
