@@ -14,6 +14,10 @@ public final class AdoptedValues {
     private static final Set<String> ALWAYS =
             Set.of(VariableRules.TIME_ZONE, "character_set_server", "collation_server");
 
+    /** The defaults of the variables whose options an engine does not report as their source. */
+    private static final Map<String, String> UNTRACKED_DEFAULTS =
+            Map.of("transaction_isolation", "REPEATABLE-READ", "tx_isolation", "REPEATABLE-READ", "autocommit", "ON");
+
     /** The limits that a managed engine raises, with its values. Only a higher one is worth keeping. */
     private static final Map<String, Long> RAISED_LIMITS =
             Map.of("max_allowed_packet", 256L << 20, "max_connections", 1032L);
@@ -37,7 +41,9 @@ public final class AdoptedValues {
                     : origins.getOrDefault(name, Origin.DEFAULT) != Origin.DEFAULT
                             && VariableRules.effect(name, true) != Effect.RESOURCES
                             && !NEVER.test(name);
-            if (keeps || ALWAYS.contains(name)) {
+            if (keeps
+                    || ALWAYS.contains(name)
+                    || !UNTRACKED_DEFAULTS.getOrDefault(name, value).equals(value)) {
                 kept.put(name, value);
             }
         });

@@ -13,6 +13,7 @@ class AdoptedValuesTest {
         Map<String, String> values = Map.of(
                 "time_zone", "+09:00",
                 "sql_mode", "ANSI",
+                "tx_isolation", "READ-COMMITTED",
                 "wait_timeout", "28800",
                 "innodb_buffer_pool_size", "68719476736",
                 "max_connections", "5000",
@@ -24,6 +25,7 @@ class AdoptedValuesTest {
                 "max_allowed_packet", Origin.OPTION,
                 "log_bin_trust_function_creators", Origin.STATEMENT);
 
-        assertThat(AdoptedValues.select(values, origins)).containsOnlyKeys("time_zone", "sql_mode", "max_connections");
+        assertThat(AdoptedValues.select(values, origins))
+                .containsOnlyKeys("time_zone", "sql_mode", "tx_isolation", "max_connections");
     }
 }
