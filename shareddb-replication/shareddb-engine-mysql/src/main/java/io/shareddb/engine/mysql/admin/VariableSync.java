@@ -179,7 +179,7 @@ public final class VariableSync {
         Map<String, Row> rows = new LinkedHashMap<>();
         for (Row row : VariableTable.read(session)) {
             String name = VariableRules.resolve(row.name(), present);
-            if (node == null ? GlobalVariables.AFFECTING_DDL.contains(name) : rules.refusal(name).isEmpty()) {
+            if (rules.refusal(name).isEmpty() && (node != null || GlobalVariables.AFFECTING_DDL.contains(name))) {
                 rows.remove(name);
                 rows.put(name, new Row(name, row.value(), row.number(), row.reset()));
             }
