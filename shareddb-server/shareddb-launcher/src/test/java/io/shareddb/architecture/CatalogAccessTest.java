@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 class CatalogAccessTest {
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^ *(?:/?\\*|//).*");
 
-    /** Matches queries for schema objects. Sessions, locks, accounts, plugins and collations are not such objects. */
+    /** Matches queries for schema objects, but not for sessions, locks, accounts, plugins, collations or variables. */
     private static final Pattern SCHEMA_QUERY = Pattern.compile(
-            "(?i)information_schema\\.(?!processlist|innodb_|user_privileges|plugins|collations)(?:\\w|\" \\+)"
+            "(?i)information_schema\\.(?!processlist|innodb_|user_privileges|plugins|collations|system_variables)"
+                    + "(?:\\w|\" \\+)"
                     + "|\"SHOW CREATE (?!USER)"
                     + "|(?:FROM|JOIN) (?:pg_catalog\\.)?"
                     + "pg_(?:class|attribute|index|constraint|proc|trigger|tables)\\b");
