@@ -179,7 +179,8 @@ public final class HttpServer implements AutoCloseable {
             Optional<NodeTls> nodeTls,
             String nodeName,
             HttpHandler handler) {
-        HttpHandler tracking = nodeTls.map(config -> withTracking(config, handler)).orElse(handler);
+        HttpHandler tracking =
+                nodeTls.map(config -> withTracking(config, handler)).orElse(handler);
         return new HttpServer(bindAddress, Integer.MAX_VALUE, tracking, (http, tls) -> {
             Optional<UndertowXnioSsl> ssl = nodeTls.map(config -> tls.apply(new LoggingSslContext(config, nodeName)));
             if (proxied) {

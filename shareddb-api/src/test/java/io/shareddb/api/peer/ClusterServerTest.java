@@ -109,7 +109,19 @@ class ClusterServerTest {
                     null,
                     null);
             return new PeerReport(
-                    "shop", 3, member, membership, true, null, null, status, log, List.of(member), null, null, null,
+                    "shop",
+                    3,
+                    member,
+                    membership,
+                    true,
+                    null,
+                    null,
+                    status,
+                    log,
+                    List.of(member),
+                    null,
+                    null,
+                    null,
                     null);
         }
 

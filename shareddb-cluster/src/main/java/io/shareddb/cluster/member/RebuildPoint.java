@@ -1,9 +1,9 @@
 package io.shareddb.cluster.member;
 
-import org.jspecify.annotations.Nullable;
+import io.shareddb.log.position.LogMark;
 import java.util.List;
 import java.util.Map;
-import io.shareddb.log.position.LogMark;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The archived state with which a rebuilt cluster starts.
@@ -15,7 +15,11 @@ import io.shareddb.log.position.LogMark;
  * @param settings the live settings with which all members start, or null if none were requested
  */
 public record RebuildPoint(
-        String cluster, int generation, long seq, LogMark history, @Nullable Settings settings) {
+        String cluster,
+        int generation,
+        long seq,
+        LogMark history,
+        @Nullable Settings settings) {
     /**
      * The settings that a rebuild brings back, by name.
      *

@@ -88,7 +88,9 @@ public record RestartPlan(
 
     /** Returns the next version, in which {@code node} has restarted. */
     public RestartPlan complete(NodeId node) {
-        return next(without(node), Stream.concat(restarted.stream(), Stream.of(node)).toList());
+        return next(
+                without(node),
+                Stream.concat(restarted.stream(), Stream.of(node)).toList());
     }
 
     /** Returns the final version. */

@@ -1,8 +1,7 @@
 package io.shareddb.cluster.restart;
 
-import java.util.Comparator;
-import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RestartPlan;
 import io.shareddb.cluster.member.RestartPlan.State;
 import io.shareddb.cluster.member.StateStore;
@@ -11,13 +10,14 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.cluster.peer.RestartStatus;
 import io.shareddb.cluster.restart.EngineRestart.Outcome;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.engine.settings.StartValues;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Failures;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -160,7 +160,8 @@ public final class RollingRestart {
     public synchronized void poll() {
         // The reports must be newer than the end of an attempt.
         Step current = step;
-        boolean finished = current instanceof Stopping stopping && stopping.outcome().isDone();
+        boolean finished =
+                current instanceof Stopping stopping && stopping.outcome().isDone();
         Redundancy cluster = dependencies.cluster().get();
         learn(cluster);
         prepareSuccession(cluster);
@@ -253,11 +254,13 @@ public final class RollingRestart {
 
     /** A report with this version of the plan is newer than the previous turn, so its health can be trusted. */
     private Optional<String> findObstacle(RestartPlan running, Redundancy cluster) {
-        return cluster.findStopObstacle(self.id()).or(() -> cluster.findProblem(self)).or(() -> cluster.nodes().stream()
-                .filter(node -> !node.id().equals(self.id()))
-                .filter(node -> !reportedPlan(node, cluster).equals(Optional.of(running)))
-                .map(node -> node.name() + " has not confirmed the plan")
-                .findFirst());
+        return cluster.findStopObstacle(self.id())
+                .or(() -> cluster.findProblem(self))
+                .or(() -> cluster.nodes().stream()
+                        .filter(node -> !node.id().equals(self.id()))
+                        .filter(node -> !reportedPlan(node, cluster).equals(Optional.of(running)))
+                        .map(node -> node.name() + " has not confirmed the plan")
+                        .findFirst());
     }
 
     private void waitFor(RestartPlan running, String obstacle) {
@@ -300,13 +303,15 @@ public final class RollingRestart {
                         .map(NodeStatus::restart)
                         .filter(RestartStatus::vacated)
                         .isPresent())
-                .max(Comparator.comparingInt(node -> cluster.report(node).orElseThrow().leaderPriority()));
+                .max(Comparator.comparingInt(
+                        node -> cluster.report(node).orElseThrow().leaderPriority()));
         if (successor.isEmpty() && !force) {
             waitFor(running, "no successor has finished its reads");
             return;
         }
         activity = self.name() + " hands over the leadership";
-        step = new SwitchingOver(dependencies.switchover().apply(successor, force).toCompletableFuture());
+        step = new SwitchingOver(
+                dependencies.switchover().apply(successor, force).toCompletableFuture());
     }
 
     private void awaitSwitchover(CompletableFuture<NodeId> successor) {

@@ -1,7 +1,5 @@
 package io.shareddb.cluster.role;
 
-import java.util.concurrent.Executors;
-import io.shareddb.log.io.FailureText;
 import io.shareddb.cluster.repair.ReseedException;
 import io.shareddb.cluster.role.health.EngineFailures;
 import io.shareddb.cluster.role.loop.BackOff;
@@ -15,9 +13,11 @@ import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.snapshot.FileSnapshots;
+import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.StatusReason;

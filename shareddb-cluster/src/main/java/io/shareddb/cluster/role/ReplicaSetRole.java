@@ -1,9 +1,9 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleExecutor;

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.role.health.Fence;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.EngineInfo;

@@ -1,19 +1,19 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.restart.EngineRestart;
-import java.util.function.BooleanSupplier;
-import io.shareddb.engine.RelayEngine;
-import io.shareddb.engine.EngineException;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.history.ReadableHistory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.restart.EngineRestart;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState.Replay;

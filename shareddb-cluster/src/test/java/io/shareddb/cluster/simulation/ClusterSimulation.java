@@ -503,7 +503,9 @@ final class ClusterSimulation {
                 && nodes.stream()
                         .allMatch(node -> isGone(node)
                                 || (node.isServing() && node.engine().isResponsive()))
-                && leader().filter(ModelNode::isServing).filter(this::isPreferred).isPresent();
+                && leader().filter(ModelNode::isServing)
+                        .filter(this::isPreferred)
+                        .isPresent();
     }
 
     /** Returns whether no other voter has a higher priority than {@code leader}. */
@@ -532,7 +534,8 @@ final class ClusterSimulation {
 
     private boolean allEnginesCaughtUp() {
         return leader().isPresent() // A node that has just become a voter may be the preferred leader.
-                && members().stream().allMatch(node -> ledger.matches(node.engine().disk()));
+                && members().stream()
+                        .allMatch(node -> ledger.matches(node.engine().disk()));
     }
 
     private String describe() {

@@ -1,6 +1,5 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.engine.settings.StartValues;
 import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.DivergedException;
@@ -12,6 +11,7 @@ import io.shareddb.engine.EngineState;
 import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.RelayEngine;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;

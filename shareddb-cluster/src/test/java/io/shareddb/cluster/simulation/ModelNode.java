@@ -1,8 +1,5 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.cluster.restart.RollingRestart;
-import io.shareddb.cluster.peer.Redundancy;
-import java.time.Instant;
 import io.shareddb.cluster.FakeDiskProbe;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
@@ -17,6 +14,7 @@ import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.cluster.policy.BadDiskPolicy;
 import io.shareddb.cluster.policy.DonorPolicy;
 import io.shareddb.cluster.policy.ForcedSwitchover;
@@ -27,6 +25,7 @@ import io.shareddb.cluster.policy.PolicyContext;
 import io.shareddb.cluster.policy.VoterRecorder;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
+import io.shareddb.cluster.restart.RollingRestart;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.cluster.role.RoleDependencies;
 import io.shareddb.cluster.role.RoleSettings;
@@ -65,6 +64,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -552,7 +552,8 @@ final class ModelNode {
                     new VoterRecorder(context, directory, conditions.voterRecord()),
                     replacement,
                     badDisk,
-                    new LeaderReturn(context, directory, this::rankedStatus, log::followersInSync, LEADER_RETURN_DELAY));
+                    new LeaderReturn(
+                            context, directory, this::rankedStatus, log::followersInSync, LEADER_RETURN_DELAY));
             restart = new RollingRestart(new RollingRestart.Dependencies(
                     localMember,
                     store,

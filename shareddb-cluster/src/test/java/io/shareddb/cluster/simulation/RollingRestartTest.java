@@ -11,8 +11,8 @@ import io.shareddb.cluster.member.RestartPlan.State;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.restart.RollingRestart;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.role.Clients.Work;
-import io.shareddb.engine.settings.StartValues;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.simulation.SimulatedNetwork;
 import io.shareddb.log.simulation.VirtualTime;
@@ -73,13 +73,22 @@ class RollingRestartTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, ''", "0, stops", "0, starts", "1, ''", "1, stops", "1, starts", "2, ''", "2, hands", "2, stops", "2, starts"
+        "0, ''",
+        "0, stops",
+        "0, starts",
+        "1, ''",
+        "1, stops",
+        "1, starts",
+        "2, ''",
+        "2, hands",
+        "2, stops",
+        "2, starts"
     })
     void restartSurvivesTheDeathOfItsCoordinator(int turn, String step) {
         run(3, () -> {
             ModelNode coordinator = node(begin(false).remaining().get(turn));
-            await(() -> plan(coordinator).filter(plan -> plan.step() == turn).isPresent()
-                    && hasReached(coordinator, step));
+            await(() ->
+                    plan(coordinator).filter(plan -> plan.step() == turn).isPresent() && hasReached(coordinator, step));
             coordinator.killOperator();
             scheduler.sleep(A_WHILE);
             coordinator.start();
@@ -173,7 +182,9 @@ class RollingRestartTest {
             List<NodeId> order = begin(false).remaining();
             ModelNode second = node(order.get(1));
             await(() -> hasReached(second, "starts"));
-            nodes.stream().filter(node -> !leads(node)).forEach(node -> node.proxy().reads(List.of(LONG_READ)));
+            nodes.stream()
+                    .filter(node -> !leads(node))
+                    .forEach(node -> node.proxy().reads(List.of(LONG_READ)));
             scheduler.sleep(A_WHILE);
             assertThat(leader().id()).isEqualTo(order.getLast());
 
@@ -197,8 +208,9 @@ class RollingRestartTest {
     }
 
     private void run(int size, Runnable script) {
-        List<Member> founders =
-                IntStream.rangeClosed(1, size).mapToObj(RollingRestartTest::member).toList();
+        List<Member> founders = IntStream.rangeClosed(1, size)
+                .mapToObj(RollingRestartTest::member)
+                .toList();
         var environment = new ModelNode.Environment(
                 scheduler,
                 time,
@@ -220,7 +232,8 @@ class RollingRestartTest {
             script.run();
             writes = -1;
             await(() -> nodes.stream()
-                    .allMatch(node -> node.isServing() && ledger.matches(node.engine().disk())));
+                    .allMatch(node ->
+                            node.isServing() && ledger.matches(node.engine().disk())));
             ledger.checkAcknowledged();
         });
     }

@@ -1,7 +1,6 @@
 package io.shareddb.engine;
 
 import io.shareddb.engine.settings.EngineConfigurator;
-import io.shareddb.engine.settings.StartValues;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import java.io.IOException;
 import java.time.Duration;

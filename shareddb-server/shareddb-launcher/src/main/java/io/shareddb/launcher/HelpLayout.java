@@ -14,7 +14,9 @@ final class HelpLayout {
     /** The sections of the top-level help and of the reference. */
     static final List<Section> SECTIONS = List.of(
             new Section("Run nodes", List.of("up", "server")),
-            new Section("Manage the cluster", List.of("status", "cluster", "node", "setting", "engine-setting", "operation", "event")),
+            new Section(
+                    "Manage the cluster",
+                    List.of("status", "cluster", "node", "setting", "engine-setting", "operation", "event")),
             new Section(
                     "Work with data",
                     List.of("query", "session", "statement", "transaction", "change", "branch", "backup", "import")),

@@ -84,7 +84,9 @@ final class LoggingSetup {
             return BackgroundAppender.around(file);
         });
         Path operatorLog = layout.operatorLog().toAbsolutePath().normalize();
-        if (config.file().filter(file -> file.toAbsolutePath().normalize().equals(operatorLog)).isEmpty()) {
+        if (config.file()
+                .filter(file -> file.toAbsolutePath().normalize().equals(operatorLog))
+                .isEmpty()) {
             recent.setContext(context);
             recent.start();
             context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(recent);

@@ -1,10 +1,5 @@
 package io.shareddb.node;
 
-import javax.sql.DataSource;
-import java.util.Optional;
-import java.util.OptionalLong;
-import io.shareddb.node.config.internal.AccessConfig;
-import io.shareddb.node.management.ManagementApi;
 import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -14,7 +9,9 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.AccessConfig;
 import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.management.ManagementApi;
 import io.shareddb.node.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,12 +20,15 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.api.admin.backup.archive.ArchiveHost;
 import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.archive.KnownTarget;
@@ -14,6 +13,7 @@ import io.shareddb.api.admin.monitor.BackupStatus;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;

@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.engine.EngineKind;

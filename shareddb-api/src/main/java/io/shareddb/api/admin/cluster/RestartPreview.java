@@ -33,7 +33,8 @@ public record RestartPreview(List<Member> nodes, Preview preview) {
                 .toList();
         Preview.Builder checks = new Preview.Builder();
         if (!cluster.hasLeader()) {
-            return new RestartPreview(nodes, checks.error("The cluster has no leader.").build());
+            return new RestartPreview(
+                    nodes, checks.error("The cluster has no leader.").build());
         }
         cluster.nodes().forEach(node -> checkNode(node, nodes.contains(node), cluster, checks));
         operations.stream().filter(Operation::running).forEach(operation -> checkOperation(operation, checks));

@@ -1,8 +1,5 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.api.admin.settings.EngineReport;
-import io.shareddb.api.admin.settings.LocalEngineSettings;
-import java.util.function.BiConsumer;
 import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
@@ -12,6 +9,8 @@ import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.settings.ChangedSettings;
+import io.shareddb.api.admin.settings.EngineReport;
+import io.shareddb.api.admin.settings.LocalEngineSettings;
 import io.shareddb.api.admin.settings.SettingsService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
@@ -48,6 +47,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;

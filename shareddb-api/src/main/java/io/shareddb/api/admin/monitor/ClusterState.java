@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.log.Members;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;

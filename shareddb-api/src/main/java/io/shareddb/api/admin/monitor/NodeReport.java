@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.api.admin.settings.EngineReport;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.settings.ChangedSettings;
+import io.shareddb.api.admin.settings.EngineReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

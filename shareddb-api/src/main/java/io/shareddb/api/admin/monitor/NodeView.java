@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.cluster.peer.Redundancy;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
@@ -12,6 +11,7 @@ import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.cluster.peer.Takeover;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;

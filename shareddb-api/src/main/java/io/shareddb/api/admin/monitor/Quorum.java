@@ -13,7 +13,8 @@ import java.util.List;
  */
 public record Quorum(int voters, int needed, int alive, int canLose) {
     static Quorum of(List<NodeView> nodes, Redundancy redundancy) {
-        long voters = nodes.stream().filter(node -> Boolean.TRUE.equals(node.votes())).count();
+        long voters =
+                nodes.stream().filter(node -> Boolean.TRUE.equals(node.votes())).count();
         long alive = nodes.stream().filter(NodeView::countsTowardQuorum).count();
         return new Quorum((int) voters, redundancy.needed(), (int) alive, redundancy.canLose());
     }

@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.operation;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerException;
@@ -30,6 +29,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +164,9 @@ public final class OperationRegistry implements AutoCloseable {
     }
 
     public Optional<Operation> find(String id) {
-        return findRun(id).map(Run::snapshot).or(() -> shared().filter(operation -> operation.id().equals(id)));
+        return findRun(id)
+                .map(Run::snapshot)
+                .or(() -> shared().filter(operation -> operation.id().equals(id)));
     }
 
     private synchronized Optional<Run> findRun(String id) {

@@ -31,8 +31,8 @@ public record Configuration(
             "(?i)secret|(pass|password|passwd|pwd|passphrase|token|keys?|credentials?|salt|conninfo|dsn)$");
 
     /** Matches a credential in a connection string, a URL, a JSON document or a statement. */
-    private static final Pattern SECRET_VALUE = Pattern.compile(
-            "(?i)(password|passwd|pwd|secret|token|(api|access|secret|private)_?key)[\"']?\\s*[=:]"
+    private static final Pattern SECRET_VALUE =
+            Pattern.compile("(?i)(password|passwd|pwd|secret|token|(api|access|secret|private)_?key)[\"']?\\s*[=:]"
                     + "|://[^/\\s]*@|identified\\s+(by|with)|private key");
 
     private static final Pattern SWITCH = Pattern.compile("(?i)on|off|true|false|0|1|");

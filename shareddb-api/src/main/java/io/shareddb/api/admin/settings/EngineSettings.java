@@ -204,7 +204,7 @@ public final class EngineSettings implements ClusterSettings {
     }
 
     private static ProblemException unavailable(String cause) {
-        return new ProblemException(
-                Problem.unavailable("cannot reach the engine settings: " + cause).withRemedy("Try again."));
+        return new ProblemException(Problem.unavailable("cannot reach the engine settings: " + cause)
+                .withRemedy("Try again."));
     }
 }

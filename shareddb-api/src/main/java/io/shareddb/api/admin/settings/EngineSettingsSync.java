@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.settings;
 
-import java.util.concurrent.TimeUnit;
 import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
@@ -20,12 +19,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,7 +108,9 @@ public final class EngineSettingsSync implements AutoCloseable {
             local.examine();
             lastFailure = "";
         } catch (RuntimeException e) {
-            if (local.outageCount() == outages && !executor.isShutdown() && !e.toString().equals(lastFailure)) {
+            if (local.outageCount() == outages
+                    && !executor.isShutdown()
+                    && !e.toString().equals(lastFailure)) {
                 log.info("cannot check the engine settings, will retry: {}", FailureText.of(e));
             }
             lastFailure = e.toString();

@@ -44,12 +44,16 @@ public record EngineValues(
         for (EngineSetting setting : settings) {
             String name = setting.name();
             boolean affectsResults = setting.effect() == Effect.RESULTS;
-            if (affectsResults || configured.contains(name) || outcome.pendingRestart().contains(name)) {
+            if (affectsResults
+                    || configured.contains(name)
+                    || outcome.pendingRestart().contains(name)) {
                 values.put(name, setting.value());
             }
             if (affectsResults) {
                 decisive.add(name);
-                if (configured.contains(name) && !setting.needsRestart() && !outcome.refused().containsKey(name)) {
+                if (configured.contains(name)
+                        && !setting.needsRestart()
+                        && !outcome.refused().containsKey(name)) {
                     settled.add(name);
                 }
             }

@@ -2,9 +2,9 @@ package io.shareddb.api.admin.settings;
 
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.settings.EngineConfigurator;
-import io.shareddb.engine.settings.StartValues;
 import io.shareddb.log.NodeId;
 import java.util.HashSet;
 import java.util.List;
@@ -112,7 +112,8 @@ public final class LocalEngineSettings {
             lastLeader = otherLeader(next);
             hasSeenLeader = true;
         }
-        return next.readable() && (last == null || !last.readable() || !last.leader().equals(next.leader()));
+        return next.readable()
+                && (last == null || !last.readable() || !last.leader().equals(next.leader()));
     }
 
     /** Returns the leader if it is another node, and this engine has not been compared since it entered service. */
@@ -200,7 +201,10 @@ public final class LocalEngineSettings {
                 return;
             }
             if (!next.differences().equals(verdict.differences())) {
-                log.info("{} compared its engine settings with the leader's: differences={}", nodeName, next.differences());
+                log.info(
+                        "{} compared its engine settings with the leader's: differences={}",
+                        nodeName,
+                        next.differences());
             }
             verdict = next;
         }
@@ -221,7 +225,14 @@ public final class LocalEngineSettings {
             return view;
         }
         return new RoleView(
-                view.state(), view.reason(), view.epoch(), view.leader(), view.writable(), false, view.switching(), view.vacating());
+                view.state(),
+                view.reason(),
+                view.epoch(),
+                view.leader(),
+                view.writable(),
+                false,
+                view.switching(),
+                view.vacating());
     }
 
     private boolean follows(Optional<NodeId> leader) {

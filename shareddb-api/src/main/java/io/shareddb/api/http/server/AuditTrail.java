@@ -39,7 +39,6 @@ public final class AuditTrail implements RequestListener {
             Pattern.compile("(?:[\\s(]++|/\\*.*?\\*/|(?:--|#)[^\\n]*+){0,20}+([A-Za-z]{1,20})", Pattern.DOTALL);
     private static final String QUERY = "POST /v1/query";
 
-
     /** The only body fields that are recorded. None of them ever holds a secret. */
     private static final List<String> RECORDED_FIELDS = List.of(
             "user",
@@ -206,7 +205,8 @@ public final class AuditTrail implements RequestListener {
         }
         // No setting that can be changed at run time is secret.
         if (succeeded && operation.equals(ENGINE_SETTINGS)) {
-            String node = fields.hasNonNull("node") ? " on " + fields.path("node").asText() : "";
+            String node =
+                    fields.hasNonNull("node") ? " on " + fields.path("node").asText() : "";
             return describeAction(actionName + node, SETTINGS, fields.path("values"), true);
         }
         boolean settingsChanged = succeeded && operation.equals(SETTINGS);
@@ -224,5 +224,4 @@ public final class AuditTrail implements RequestListener {
         }
         return action.toString();
     }
-
 }

@@ -1,7 +1,5 @@
 package io.shareddb.api.v1.cluster;
 
-import io.shareddb.cluster.peer.Redundancy;
-import io.shareddb.log.NodeId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.admin.Preview;
@@ -21,10 +19,12 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
+import io.shareddb.log.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -68,7 +68,9 @@ public final class RestartEndpoints implements EndpointGroup {
                             registry.newId(),
                             request.caller().name(),
                             request.idempotencyKey().orElse(null),
-                            request.idempotencyKey().map(_ -> request.fingerprint()).orElse(null),
+                            request.idempotencyKey()
+                                    .map(_ -> request.fingerprint())
+                                    .orElse(null),
                             monitor.clock().instant().toString(),
                             force),
                     nodes.stream().map(Member::id).toList());

@@ -57,7 +57,9 @@ class RestartPreviewTest {
     void everyNodeCanStopWhileTheOthersAreHealthy() {
         Redundancy cluster = cluster(_ -> plain(NodeState.FOLLOWING));
 
-        assertThat(ALL).allMatch(node -> cluster.canSpare(node) && cluster.findStopObstacle(node).isEmpty());
+        assertThat(ALL)
+                .allMatch(node ->
+                        cluster.canSpare(node) && cluster.findStopObstacle(node).isEmpty());
     }
 
     @Test
@@ -78,11 +80,12 @@ class RestartPreviewTest {
 
     @Test
     void restartingFollowerStaysReadyForItsLoadBalancer() {
-        NodeStatus restarting = NodeStatus.withoutEngine(NodeState.STARTING, "", 5, A.id(), 9)
-                .withCondition(Condition.RESTARTING, "");
+        NodeStatus restarting =
+                NodeStatus.withoutEngine(NodeState.STARTING, "", 5, A.id(), 9).withCondition(Condition.RESTARTING, "");
 
         assertThat(restarting.answersReads()).isTrue();
-        assertThat(restarting.servesAsFollower(List.of(peer(A, plain(NodeState.LEADING))))).isTrue();
+        assertThat(restarting.servesAsFollower(List.of(peer(A, plain(NodeState.LEADING)))))
+                .isTrue();
         assertThat(restarting.servesAsFollower(List.of())).isFalse();
     }
 

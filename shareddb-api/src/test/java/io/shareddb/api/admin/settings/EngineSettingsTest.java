@@ -43,7 +43,8 @@ class EngineSettingsTest {
         List.of(a, b, c).forEach(node -> node.start(a, 1));
     }
 
-    private static EngineSettings.Listing change(SettingsNode leader, String name, Optional<String> value, String node) {
+    private static EngineSettings.Listing change(
+            SettingsNode leader, String name, Optional<String> value, String node) {
         return leader.settings.commit(leader.settings.prepare(Map.of(name, value), node), "admin");
     }
 

@@ -1,9 +1,8 @@
 package io.shareddb.api.http.server;
 
-import io.shareddb.api.v1.cluster.RestartEndpoints;
-import io.shareddb.api.admin.cluster.RestartOperation;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.NodeDetails;
+import io.shareddb.api.admin.cluster.RestartOperation;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.DiskUsage;
 import io.shareddb.api.admin.monitor.NodeCounters;
@@ -18,6 +17,7 @@ import io.shareddb.api.v1.cluster.ClusterEndpoints;
 import io.shareddb.api.v1.cluster.MonitoringEndpoints;
 import io.shareddb.api.v1.cluster.NodeBroadcaster;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
+import io.shareddb.api.v1.cluster.RestartEndpoints;
 import io.shareddb.api.v1.cluster.SettingsEndpoints;
 import java.time.Clock;
 import java.util.HashMap;

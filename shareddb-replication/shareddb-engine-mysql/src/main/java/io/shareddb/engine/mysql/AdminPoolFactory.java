@@ -1,10 +1,9 @@
 package io.shareddb.engine.mysql;
 
-import com.zaxxer.hikari.SQLExceptionOverride;
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.mysql.cj.jdbc.MysqlDataSource;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.SQLExceptionOverride;
 import io.netty.util.NetUtil;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
@@ -19,6 +18,7 @@ import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 

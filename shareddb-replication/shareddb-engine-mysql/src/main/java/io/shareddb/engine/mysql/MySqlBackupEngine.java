@@ -1,17 +1,13 @@
 package io.shareddb.engine.mysql;
 
-import java.util.stream.Stream;
-import java.util.Map;
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.mysql.client.AdminSession;
-import io.shareddb.engine.mysql.variables.Assignments;
-import io.shareddb.engine.mysql.variables.VariableRules;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.TableNameCase;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
 import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.dump.DumpWriter;
@@ -21,6 +17,8 @@ import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.mysql.variables.Assignments;
+import io.shareddb.engine.mysql.variables.VariableRules;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotWriter;
 import io.shareddb.engine.spi.EngineConfig;
@@ -29,12 +27,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Backs up MariaDB and MySQL as SQL scripts or as snapshots. Thread-safe; methods block.

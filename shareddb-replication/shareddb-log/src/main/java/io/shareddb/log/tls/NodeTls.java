@@ -263,7 +263,9 @@ public final class NodeTls {
         Identity own = identity.orElseThrow(() -> new IllegalStateException("the certificates come from files"));
         Credentials next = credentials(own, secret, alsoTrusted, provesBoth);
         // Handshakes with either set of credentials may complete while the credentials are replaced.
-        own.connections().trustOnly(Stream.concat(current.anchors().stream(), next.anchors().stream()).toList());
+        own.connections()
+                .trustOnly(Stream.concat(current.anchors().stream(), next.anchors().stream())
+                        .toList());
         current = next;
         own.connections().trustOnly(next.anchors());
         renewals.incrementAndGet();

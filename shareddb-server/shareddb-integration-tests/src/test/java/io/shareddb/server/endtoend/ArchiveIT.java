@@ -101,8 +101,9 @@ class ArchiveIT {
         try (TestCluster rebuilt = rebuildingCluster("latest").start();
                 Connection connection = rebuilt.leader().connect("shop");
                 Statement statement = connection.createStatement()) {
-            JsonNode access =
-                    new ApiClient(rebuilt.leader().adminPort()).get("/v1/access").json();
+            JsonNode access = new ApiClient(rebuilt.leader().adminPort())
+                    .get("/v1/access")
+                    .json();
             assertThat(access.path("rules").findValuesAsText("address")).containsExactly("127.0.0.1");
             assertThat(Engines.column(statement, "SELECT @@global.time_zone")).containsExactly("+05:00");
         }

@@ -1,15 +1,15 @@
 package io.shareddb.server.endtoend;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.shareddb.node.BackupInfo;
-import io.shareddb.node.ClusterStatus;
-import io.shareddb.node.OperationFailedException;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.BackupInfo;
+import io.shareddb.node.ClusterStatus;
+import io.shareddb.node.OperationFailedException;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.examples.EmbeddedNode;

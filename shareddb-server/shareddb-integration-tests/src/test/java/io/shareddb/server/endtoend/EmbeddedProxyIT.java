@@ -1,8 +1,5 @@
 package io.shareddb.server.endtoend;
 
-import java.time.Duration;
-import io.shareddb.proxy.mysql.listener.StatementResult;
-import io.shareddb.junit.internal.Poll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,10 +7,12 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.listener.ClientStatement;
 import io.shareddb.proxy.mysql.listener.Decision;
 import io.shareddb.proxy.mysql.listener.StatementListener;
+import io.shareddb.proxy.mysql.listener.StatementResult;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;

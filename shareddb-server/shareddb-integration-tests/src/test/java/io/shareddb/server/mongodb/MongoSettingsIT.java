@@ -66,7 +66,8 @@ class MongoSettingsIT {
         for (TestNode node : cluster.nodes()) {
             assertThat(parameter(node, "transactionLifetimeLimitSeconds")).isEqualTo("90");
             assertThat(ReplicaSet.admin(node, "{profile: -1}")).containsEntry("slowms", 20);
-            assertThat(status(node, "oplogTruncation", "oplogMinRetentionHours")).isEqualTo(1.5);
+            assertThat(status(node, "oplogTruncation", "oplogMinRetentionHours"))
+                    .isEqualTo(1.5);
             assertThat(cacheMebibytes(node)).isEqualTo(300);
         }
         assertThat(cluster.leader().send("GET", SETTINGS, "").body())
@@ -104,8 +105,10 @@ class MongoSettingsIT {
                         .isThrownBy(() -> run(reader, command))
                         .matches(error -> error.getErrorCode() == 13);
             }
-            assertThat(run(reader, "{replSetResizeOplog: 1, size: 2000, help: true}")).containsKey("help");
-            assertThat(run(manager, "{setParameter: 1, maxValidateMBperSec: 20}")).containsEntry("was", 0);
+            assertThat(run(reader, "{replSetResizeOplog: 1, size: 2000, help: true}"))
+                    .containsKey("help");
+            assertThat(run(manager, "{setParameter: 1, maxValidateMBperSec: 20}"))
+                    .containsEntry("was", 0);
         }
     }
 
@@ -151,7 +154,8 @@ class MongoSettingsIT {
         TestNode former = cluster.leader();
         try (MongoClient local = Mongo.connect(former);
                 MongoClient remote = Mongo.connect(cluster.follower())) {
-            ReplicaSet.notes(local).insertMany(Stream.generate(Document::new).limit(4).toList());
+            ReplicaSet.notes(local)
+                    .insertMany(Stream.generate(Document::new).limit(4).toList());
             List<MongoCursor<Document>> cursors = Stream.of(local, remote)
                     .map(client -> ReplicaSet.notes(client).find().batchSize(1).cursor())
                     .toList();
@@ -160,7 +164,8 @@ class MongoSettingsIT {
             cursors.forEach(MongoCursor::next);
 
             ReplicaSet.admin(former, "{setParameter: 1, allowDiskUseByDefault: false}");
-            former.await("the status names the setting", status -> status.toString().contains("allowDiskUseByDefault"));
+            former.await(
+                    "the status names the setting", status -> status.toString().contains("allowDiskUseByDefault"));
             for (MongoCursor<Document> cursor : cursors) {
                 assertThatThrownBy(cursor::next).isInstanceOf(MongoCursorNotFoundException.class);
             }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.Engine;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.engine.settings.EngineConfigurator.Outcome;
 import io.shareddb.engine.settings.EngineConfigurator.Values;
-import io.shareddb.engine.settings.StartValues;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineOwner;

@@ -1,18 +1,19 @@
 package io.shareddb.server.restart;
 
-import io.shareddb.server.endtoend.Launcher;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
-import io.shareddb.server.mongodb.Mongo;
-import java.util.ArrayList;
-import java.util.List;
-import org.bson.Document;
-import io.shareddb.junit.TestNode;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.mongodb.Mongo;
 import io.shareddb.testing.Tags;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,8 @@ class MongoRestartIT {
             RestartLoad load = new RestartLoad();
             for (TestNode node : cluster.nodes()) {
                 clients.add(Mongo.connect(node, "&retryWrites=false&retryReads=false"));
-                MongoCollection<Document> visits = clients.getLast().getDatabase("shop").getCollection("visits");
+                MongoCollection<Document> visits =
+                        clients.getLast().getDatabase("shop").getCollection("visits");
                 load.add("writer on " + node.name(), () -> visits.insertOne(new Document()));
                 load.add(
                         "reader on " + node.name(),

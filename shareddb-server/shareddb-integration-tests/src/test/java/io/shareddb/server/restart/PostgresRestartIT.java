@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 /** Tests the rolling restart of PostgreSQL. */
 @Tag(Tags.POSTGRESQL)
 @Tag(Tags.NIGHTLY)
-@SharedDbTest(mode = NodeMode.PROCESS, settings = {"ENGINE_FAMILY=postgresql", "INIT_DB_NAME=shop"})
+@SharedDbTest(
+        mode = NodeMode.PROCESS,
+        settings = {"ENGINE_FAMILY=postgresql", "INIT_DB_NAME=shop"})
 class PostgresRestartIT {
     @Test
     void poolsWithoutRetriesSeeNoError(TestCluster cluster) throws Exception {

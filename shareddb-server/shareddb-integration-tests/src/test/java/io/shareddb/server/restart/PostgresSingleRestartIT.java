@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 /** Tests the restart of the only PostgreSQL engine. */
 @Tag(Tags.POSTGRESQL)
 @Tag(Tags.NIGHTLY)
-@SharedDbTest(nodes = 1, mode = NodeMode.PROCESS, settings = {"ENGINE_FAMILY=postgresql", "INIT_DB_NAME=shop"})
+@SharedDbTest(
+        nodes = 1,
+        mode = NodeMode.PROCESS,
+        settings = {"ENGINE_FAMILY=postgresql", "INIT_DB_NAME=shop"})
 class PostgresSingleRestartIT {
     @Test
     void poolsWithoutRetriesSeeNoError(TestCluster cluster) throws Exception {

@@ -1,6 +1,5 @@
 package io.shareddb.server.restart;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Restarts a cluster's engines while clients without retries work on every node. */
 final class RestartLoad {
@@ -60,7 +60,8 @@ final class RestartLoad {
         }
         assertThat(errors).isEmpty();
         assertThat(nodes).map(TestNode::enginePid).doesNotContainAnyElementsOf(engines);
-        assertThat(Launcher.run(asked, "cluster", "restart", "--pending", "--dry-run").output())
+        assertThat(Launcher.run(asked, "cluster", "restart", "--pending", "--dry-run")
+                        .output())
                 .contains("nothing will change");
         Launcher.Outcome check = Launcher.run(asked, "node", "safe-to-stop", leader.name(), "--timeout", "30");
         assertThat(check.output()).contains(nodes.size() == 1 ? "no other node can lead" : "can stop now");

@@ -82,7 +82,10 @@ final class EngineSettingCommands {
     @Command(name = "list", description = "List the settings that were changed, or that differ between nodes.")
     static final class Listing extends ApiCommand {
 
-        @Parameters(arity = "0..1", paramLabel = "TEXT", description = "List all settings whose name contains this text.")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "TEXT",
+                description = "List all settings whose name contains this text.")
         private @Nullable String text;
 
         @Option(names = "--all", description = "List all settings that can be changed.")
@@ -115,7 +118,9 @@ final class EngineSettingCommands {
             if (text != null) {
                 return normalize(setting.path("name").asText()).contains(normalize(text));
             }
-            return all || setting.hasNonNull("configured") || !describeState(setting).isEmpty();
+            return all
+                    || setting.hasNonNull("configured")
+                    || !describeState(setting).isEmpty();
         }
 
         private static String normalize(String name) {

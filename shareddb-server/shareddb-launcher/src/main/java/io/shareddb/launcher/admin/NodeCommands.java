@@ -1,25 +1,25 @@
 package io.shareddb.launcher.admin;
 
-import io.shareddb.launcher.terminal.ExitCodes.Help;
-import io.shareddb.launcher.terminal.SecondsConverter;
-import io.shareddb.launcher.terminal.CommandException;
-import io.shareddb.launcher.terminal.Terminal.ProgressBar;
-import io.shareddb.launcher.client.ApiException;
-import io.shareddb.launcher.client.UnreachableException;
-import java.util.concurrent.TimeUnit;
-import picocli.CommandLine.Help.Visibility;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.launcher.admin.ChangeCommand.DestructiveCommand;
+import io.shareddb.launcher.client.ApiException;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.client.UnreachableException;
 import io.shareddb.launcher.terminal.Column;
+import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.SecondsConverter;
+import io.shareddb.launcher.terminal.Terminal.ProgressBar;
 import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 

@@ -56,7 +56,10 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
                 .map(Secret::value);
         Stream<String> password = Stream.of(config.access().password().value());
         return new Diagnostics(
-                layout, Stream.of(settings, trust, password).flatMap(Function.identity()).toList());
+                layout,
+                Stream.of(settings, trust, password)
+                        .flatMap(Function.identity())
+                        .toList());
     }
 
     @Override

@@ -1,15 +1,14 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.admin.settings.Configuration;
-import io.shareddb.api.admin.settings.StoredValues;
-import io.shareddb.cluster.member.RebuildPoint;
-import io.shareddb.node.config.internal.StartupValues;
-import io.shareddb.api.admin.settings.EngineSettingsStore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.settings.ChangedSettings;
+import io.shareddb.api.admin.settings.Configuration;
+import io.shareddb.api.admin.settings.EngineSettingsStore;
 import io.shareddb.api.admin.settings.SettingsService;
+import io.shareddb.api.admin.settings.StoredValues;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.engine.admin.Problem;
@@ -18,6 +17,7 @@ import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.SettingSources;
+import io.shareddb.node.config.internal.StartupValues;
 import io.shareddb.node.tls.CertificateWatcher;
 import io.shareddb.node.tls.LoadedCertificate;
 import io.shareddb.proxy.config.AddressAllowList;

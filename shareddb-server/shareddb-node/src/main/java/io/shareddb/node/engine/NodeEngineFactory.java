@@ -1,6 +1,5 @@
 package io.shareddb.node.engine;
 
-import io.shareddb.node.config.internal.StartupValues;
 import io.shareddb.api.admin.backup.archive.Rebuild;
 import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
@@ -33,6 +32,7 @@ import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.internal.AccessConfig.TlsConfig;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.Ports;
+import io.shareddb.node.config.internal.StartupValues;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.tls.CertificateFiles;
 import io.shareddb.node.tls.ServerCertificate;

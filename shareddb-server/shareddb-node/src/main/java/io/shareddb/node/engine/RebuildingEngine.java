@@ -1,12 +1,12 @@
 package io.shareddb.node.engine;
 
 import io.shareddb.api.admin.backup.archive.ArchivedSettings;
-import io.shareddb.node.config.internal.RebuildConfig;
-import io.shareddb.node.config.internal.StartupValues;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.EngineProbeResult;
+import io.shareddb.node.config.internal.RebuildConfig;
+import io.shareddb.node.config.internal.StartupValues;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

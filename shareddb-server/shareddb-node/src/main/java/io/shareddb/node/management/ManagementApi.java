@@ -1,20 +1,18 @@
 package io.shareddb.node.management;
 
-import io.shareddb.api.v1.cluster.RestartEndpoints;
-import io.shareddb.api.admin.cluster.RestartOperation;
-import io.shareddb.api.admin.settings.EngineSettings;
-import io.shareddb.api.admin.settings.EngineSettingsSync;
-import io.shareddb.api.admin.settings.LocalEngineSettings;
-import io.shareddb.api.v1.cluster.EngineSettingsEndpoints;
 import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.admin.backup.BackupFeature;
 import io.shareddb.api.admin.check.CheckScheduler;
 import io.shareddb.api.admin.check.SelfCheck;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.NodeDetails;
+import io.shareddb.api.admin.cluster.RestartOperation;
 import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.settings.EngineSettings;
+import io.shareddb.api.admin.settings.EngineSettingsSync;
+import io.shareddb.api.admin.settings.LocalEngineSettings;
 import io.shareddb.api.compat.FluxBackupEndpoints;
 import io.shareddb.api.compat.FluxEndpoints;
 import io.shareddb.api.http.endpoint.EndpointGroup;
@@ -25,6 +23,8 @@ import io.shareddb.api.v1.backup.RestoreEndpoints;
 import io.shareddb.api.v1.cluster.CheckEndpoints;
 import io.shareddb.api.v1.cluster.DiagnosticsEndpoints;
 import io.shareddb.api.v1.cluster.EngineEndpoints;
+import io.shareddb.api.v1.cluster.EngineSettingsEndpoints;
+import io.shareddb.api.v1.cluster.RestartEndpoints;
 import io.shareddb.api.v1.data.DataEndpoints;
 import io.shareddb.api.v1.data.QueryEndpoints;
 import io.shareddb.api.v1.history.ChangeEndpoints;
@@ -282,7 +282,8 @@ public record ManagementApi(
     }
 
     private static EndpointGroup restartEndpoints(Node node, ClusterFeatures cluster) {
-        var operation = new RestartOperation(node.service(), () -> node.member().get().map(ClusterMember::restart));
+        var operation =
+                new RestartOperation(node.service(), () -> node.member().get().map(ClusterMember::restart));
         return new RestartEndpoints(operation, cluster.monitor(), cluster.registry(), cluster.operations());
     }
 

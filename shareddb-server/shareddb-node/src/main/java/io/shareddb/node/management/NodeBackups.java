@@ -1,7 +1,7 @@
 package io.shareddb.node.management;
 
-import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.api.admin.backup.BackupHost;
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.StateStore;

@@ -56,7 +56,8 @@ record RotationCluster(
     private CompletableFuture<Optional<SecretState>> ask(Member peer) {
         return peerClient
                 .fetchReport(peer.clusterAddress())
-                .thenApply(report -> state(report).filter(_ -> report.member().id().equals(peer.id())))
+                .thenApply(
+                        report -> state(report).filter(_ -> report.member().id().equals(peer.id())))
                 .exceptionally(_ -> Optional.empty())
                 .toCompletableFuture();
     }

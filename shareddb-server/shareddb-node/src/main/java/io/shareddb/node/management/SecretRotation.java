@@ -92,7 +92,10 @@ public final class SecretRotation implements AutoCloseable {
         fileProblem = lasting;
         lastFileProblem = problem;
         if (!trust.state().withEngine(before.engine()).equals(before)) {
-            log.info("{} loaded its cluster secrets: stage={}", nodeName, trust.state().stage());
+            log.info(
+                    "{} loaded its cluster secrets: stage={}",
+                    nodeName,
+                    trust.state().stage());
             obstacle = Optional.empty();
             passes = 0;
         }

@@ -1,8 +1,5 @@
 package io.shareddb.node.member;
 
-import io.shareddb.cluster.restart.RollingRestart;
-import io.shareddb.cluster.peer.Redundancy;
-import java.time.InstantSource;
 import io.shareddb.api.admin.check.CheckedEngine;
 import io.shareddb.api.admin.check.PendingDdlChecks;
 import io.shareddb.cluster.member.Member;
@@ -14,6 +11,7 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
+import io.shareddb.cluster.peer.Redundancy;
 import io.shareddb.cluster.policy.BadDiskPolicy;
 import io.shareddb.cluster.policy.DonorPolicy;
 import io.shareddb.cluster.policy.ForcedSwitchover;
@@ -26,6 +24,7 @@ import io.shareddb.cluster.policy.VoterRecorder;
 import io.shareddb.cluster.recovery.Candidacy;
 import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.cluster.repair.LogReplacement;
+import io.shareddb.cluster.restart.RollingRestart;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.cluster.role.Role;
 import io.shareddb.cluster.role.StaleReadPolicy;
@@ -63,6 +62,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -357,11 +357,7 @@ public final class ClusterMember implements AutoCloseable {
         return capabilities()
                 .checksummer()
                 .map(checksummer -> new CheckedEngine(
-                        checksummer,
-                        history(),
-                        donors::restrictTo,
-                        pendingDdlChecks,
-                        nodeRole.unconfirmedTables()));
+                        checksummer, history(), donors::restrictTo, pendingDdlChecks, nodeRole.unconfirmedTables()));
     }
 
     /** Returns false if this node has an engine whose family has no self-check. */
@@ -433,7 +429,8 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns a sequence number that covers the log up to {@code index}, once that entry is committed. */
     public CompletionStage<Long> seqAt(long index) {
-        return history().whenApplied(index)
+        return history()
+                .whenApplied(index)
                 .thenApply(applied -> history().committed().seq());
     }
 
@@ -479,7 +476,8 @@ public final class ClusterMember implements AutoCloseable {
         if (storage.disk().isSlow()) {
             current = current.withCondition(NodeStatus.Condition.DISK_SLOW, "");
         }
-        String warning = current.writable() ? engine().map(EngineProcess::warning).orElse("") : "";
+        String warning =
+                current.writable() ? engine().map(EngineProcess::warning).orElse("") : "";
         current = current.withWarning(warning).withWarning(poller.warning());
         NodeStatus withReason =
                 storage.manager().problem().map(current::withAddedReason).orElse(current);

@@ -1,6 +1,5 @@
 package io.shareddb.node.proxy;
 
-import java.util.function.UnaryOperator;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -45,6 +44,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The proxy's view of the node, usable even before the node has joined a cluster. Thread-safe. */
@@ -110,7 +110,9 @@ public final class ProxyView implements ProxyHost {
 
     @Override
     public RoleView role() {
-        return member.get().map(joined -> restriction.apply(joined.role().view())).orElse(FORMING);
+        return member.get()
+                .map(joined -> restriction.apply(joined.role().view()))
+                .orElse(FORMING);
     }
 
     public RestoreFence fence() {

@@ -1,9 +1,9 @@
 package io.shareddb.node.runtime;
 
-import io.shareddb.api.admin.settings.LocalEngineSettings;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.backup.archive.RecoveryCheck;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.settings.LocalEngineSettings;
 import io.shareddb.api.http.HttpServer.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
 import io.shareddb.api.peer.ClusterService;
@@ -379,8 +379,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private ClientAddresses clientAddresses() {
-        ClientAddresses current = address ->
-                (address.isLoopbackAddress() || !restoredSettings.isPending()) && allowList.allows(address);
+        ClientAddresses current =
+                address -> (address.isLoopbackAddress() || !restoredSettings.isPending()) && allowList.allows(address);
         return config.access()
                 .flux()
                 .map(application -> current.or(Peers.clients(application, closer)))

@@ -41,7 +41,8 @@ public final class NodeTrust {
             TrustConfig source, ClusterSecret current, Optional<ClusterSecret> previous, SecretState state) {
         /** Returns the keyring of a node that has never had other secrets. */
         static Keyring derive(TrustConfig source, String clusterName) {
-            ClusterSecret current = new ClusterSecret(source.secret().orElseThrow().value(), clusterName);
+            ClusterSecret current =
+                    new ClusterSecret(source.secret().orElseThrow().value(), clusterName);
             Optional<ClusterSecret> previous =
                     source.previous().map(Secret::value).map(text -> new ClusterSecret(text, clusterName));
             SecretState state = SecretState.single(fingerprint(current))

@@ -103,8 +103,8 @@ class DiskUsageMeterTest {
         Path pipe = root.resolve("pid");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                 .isZero();
-        Path program = Files.writeString(
-                root.resolve("hung-du"), "#!/bin/sh\necho $$ > '" + pipe + "'\nread -r never\n");
+        Path program =
+                Files.writeString(root.resolve("hung-du"), "#!/bin/sh\necho $$ > '" + pipe + "'\nread -r never\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         ProcessHandle process;
 

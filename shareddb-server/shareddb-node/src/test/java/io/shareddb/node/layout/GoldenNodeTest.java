@@ -1,6 +1,5 @@
 package io.shareddb.node.layout;
 
-import io.shareddb.api.admin.settings.EngineSettingsSync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +14,7 @@ import io.shareddb.api.admin.monitor.NodeReport;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.settings.ChangedSettings;
+import io.shareddb.api.admin.settings.EngineSettingsSync;
 import io.shareddb.api.peer.ClusterService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.ClusterSecret;

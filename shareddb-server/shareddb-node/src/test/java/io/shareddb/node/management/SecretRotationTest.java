@@ -267,10 +267,14 @@ class SecretRotationTest {
 
         NodeConfig config() {
             Map<String, String> settings = Map.of(
-                    "DB_INIT_PASS", "secret",
-                    "CLUSTER_SIZE", "1",
-                    "DATA_DIR", directory.resolve(name).toString(),
-                    "CLUSTER_SECRET_FILE", secretFile.toString());
+                    "DB_INIT_PASS",
+                    "secret",
+                    "CLUSTER_SIZE",
+                    "1",
+                    "DATA_DIR",
+                    directory.resolve(name).toString(),
+                    "CLUSTER_SECRET_FILE",
+                    secretFile.toString());
             return NodeConfig.read(settings, Map.of());
         }
 

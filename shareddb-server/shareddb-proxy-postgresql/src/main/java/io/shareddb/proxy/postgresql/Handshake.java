@@ -322,7 +322,8 @@ final class Handshake {
         return new ScramChallenge(
                 ScramChallenge.isVerifier(stored)
                         ? stored
-                        : ScramChallenge.decoy(user, node.logins().peerKeys().get().getFirst()),
+                        : ScramChallenge.decoy(
+                                user, node.logins().peerKeys().get().getFirst()),
                 tlsSession().map(SSLSession::getLocalCertificates).map(chain -> (X509Certificate) chain[0]),
                 node.random());
     }

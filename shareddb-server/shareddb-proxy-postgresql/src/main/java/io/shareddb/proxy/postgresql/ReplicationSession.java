@@ -215,9 +215,7 @@ final class ReplicationSession {
                 failure = Refusals.refuse("physical replication", "it could expose WAL that no quorum has");
             } else if (statement.refusal() != null) {
                 failure = statement.refusal();
-            } else if (!frame.isWhole()
-                    || statement.effects().hasAny(UNSUPPORTED)
-                    || statement.alterSystem() != null) {
+            } else if (!frame.isWhole() || statement.effects().hasAny(UNSUPPORTED) || statement.alterSystem() != null) {
                 failure = Refusals.refuse("this statement on a replication connection", "use an ordinary session");
             }
         }

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.backup.store;
 
-import io.shareddb.api.admin.settings.Configuration;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TableChecksum;

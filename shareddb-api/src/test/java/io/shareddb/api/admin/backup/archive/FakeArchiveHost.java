@@ -1,10 +1,10 @@
 package io.shareddb.api.admin.backup.archive;
 
-import io.shareddb.api.admin.settings.Configuration;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.TestCodecs;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
+import io.shareddb.api.admin.settings.Configuration;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.log.history.Fragment;

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mongodb.managed;
 
-import java.util.function.Supplier;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
@@ -8,6 +7,7 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.ConnectionProbe;
 import io.shareddb.engine.managed.EngineFiles;
@@ -25,7 +25,6 @@ import io.shareddb.engine.mongodb.settings.MongoConfigurator;
 import io.shareddb.engine.mongodb.settings.StartOptions;
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.engine.settings.EngineConfigurator;
-import io.shareddb.engine.settings.StartValues;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.NodeId;
@@ -45,6 +44,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.bson.Document;
 import org.jspecify.annotations.Nullable;
@@ -95,8 +95,8 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         this.resources = resources;
         this.locator = () -> MongodProgram.locate(config);
         this.configuredOptions = config.options();
-        this.home = new Mongod.Home(
-                program, directory, resources.port(), new KeyFile(List.of()), config.memoryMegabytes());
+        this.home =
+                new Mongod.Home(program, directory, resources.port(), new KeyFile(List.of()), config.memoryMegabytes());
         this.sockets = SocketDirectory.choose(directory, MAX_SOCKET_NAME_BYTES);
         this.lastGoodOptions = new LastGoodOptions(directory, config.memoryMegabytes(), config.options());
         this.featureVersion = new FeatureVersion(home.data(), program.version());

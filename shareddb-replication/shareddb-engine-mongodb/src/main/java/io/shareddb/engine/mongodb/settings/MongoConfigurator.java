@@ -99,7 +99,9 @@ public final class MongoConfigurator implements EngineConfigurator {
     /** Ignores the case, although the engine does not, because no two names differ only in that. */
     @Override
     public Optional<EngineSetting> find(String name) {
-        return list().stream().filter(setting -> setting.name().equalsIgnoreCase(name)).findFirst();
+        return list().stream()
+                .filter(setting -> setting.name().equalsIgnoreCase(name))
+                .findFirst();
     }
 
     @Override

@@ -137,8 +137,8 @@ final class RunningSettings {
         }
         Optional<BsonValue> parsed = value.map(parameter::parse);
         if (setting.needsRestart()) {
-            boolean inEffect = value.equals(Optional.ofNullable(started.get(name)))
-                    || value.equals(Optional.of(parameter.text()));
+            boolean inEffect =
+                    value.equals(Optional.ofNullable(started.get(name))) || value.equals(Optional.of(parameter.text()));
             return inEffect ? new Taken() : new Pending();
         }
         if (!taken.containsKey(name)) {

@@ -51,7 +51,9 @@ public enum RuntimeOption {
     }
 
     static Optional<RuntimeOption> named(String name) {
-        return Stream.of(values()).filter(option -> option.settingName.equals(name)).findAny();
+        return Stream.of(values())
+                .filter(option -> option.settingName.equals(name))
+                .findAny();
     }
 
     /** Returns the option's name on the command line, without the dashes. */
@@ -140,7 +142,8 @@ public enum RuntimeOption {
 
     private static long readOplogBytes(Mongod server) {
         BsonDocument command = document("listCollections", 1, "filter", document("name", "oplog.rs"));
-        return server.run("local", command, Engine.LEADER_READ_TIMEOUT)
+        return server
+                .run("local", command, Engine.LEADER_READ_TIMEOUT)
                 .getDocument("cursor")
                 .getArray("firstBatch")
                 .stream()

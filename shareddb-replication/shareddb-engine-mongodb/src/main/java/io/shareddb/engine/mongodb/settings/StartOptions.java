@@ -27,7 +27,8 @@ public final class StartOptions {
     /** Returns the values that may reach the command line. The others can come from a backup or another version. */
     public Map<String, String> admitted(Map<String, String> values) {
         Map<String, String> admitted = new TreeMap<>(values);
-        admitted.entrySet().removeIf(entry -> findRefusal(entry.getKey(), entry.getValue()).isPresent());
+        admitted.entrySet()
+                .removeIf(entry -> findRefusal(entry.getKey(), entry.getValue()).isPresent());
         return admitted;
     }
 
@@ -76,7 +77,9 @@ public final class StartOptions {
 
     /** Returns the configured arguments that set {@code name}. */
     List<String> configuredArguments(String name) {
-        return configured.stream().filter(argument -> settingOf(argument).equals(name)).toList();
+        return configured.stream()
+                .filter(argument -> settingOf(argument).equals(name))
+                .toList();
     }
 
     /** Returns the value that an option has without the cluster's. */

@@ -216,7 +216,10 @@ public final class Message {
     /** Returns a copy of this {@code OP_MSG} request with another body. */
     public Message withBody(BsonDocument document) {
         return withBody(out -> new BsonDocumentCodec()
-                .encode(new BsonBinaryWriter(out), document, EncoderContext.builder().build()));
+                .encode(
+                        new BsonBinaryWriter(out),
+                        document,
+                        EncoderContext.builder().build()));
     }
 
     /** Returns a copy of this {@code OP_MSG} request, whose body is the document that {@code writer} writes. */

@@ -73,7 +73,8 @@ class ParameterTest {
 
     @Test
     void textIsNoNumber() {
-        assertThatIllegalArgumentException().isThrownBy(() -> parameter("p", "1").coerce(bson("'1'"), ""));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parameter("p", "1").coerce(bson("'1'"), ""));
     }
 
     @Test

@@ -155,11 +155,13 @@ public final class MySqlConfigurator implements EngineConfigurator {
     @Override
     public List<EngineSetting> list() {
         Run current = run();
-        return withSession(current, session -> new TreeMap<>(Assignments.read(session))
-                .entrySet().stream()
-                        .filter(entry -> !current.sync.rules().isSecret(entry.getKey()))
-                        .map(entry -> describe(current, session, entry.getKey(), entry.getValue()))
-                        .toList());
+        return withSession(
+                current,
+                session -> new TreeMap<>(Assignments.read(session))
+                        .entrySet().stream()
+                                .filter(entry -> !current.sync.rules().isSecret(entry.getKey()))
+                                .map(entry -> describe(current, session, entry.getKey(), entry.getValue()))
+                                .toList());
     }
 
     @Override
@@ -170,7 +172,8 @@ public final class MySqlConfigurator implements EngineConfigurator {
             String given = spelling.toLowerCase(Locale.ROOT).replace('-', '_');
             String name = VariableRules.resolve(given.equals("default_time_zone") ? TIME_ZONE : given, values.keySet());
             return Optional.ofNullable(values.get(name))
-                    .map(value -> describe(current, session, name, current.sync.rules().isSecret(name) ? "" : value));
+                    .map(value -> describe(
+                            current, session, name, current.sync.rules().isSecret(name) ? "" : value));
         });
     }
 
@@ -198,8 +201,8 @@ public final class MySqlConfigurator implements EngineConfigurator {
             }
             String valid = new ValueCheck(name, variable, Assignments.read(session)).validate(session, value);
             if (name.equals(BUFFER_POOL)) {
-                long max = Math.max(
-                        MemoryBudget.systemLimit() << 20, MAX_POOL_GROWTH * Long.parseLong(setting.value()));
+                long max =
+                        Math.max(MemoryBudget.systemLimit() << 20, MAX_POOL_GROWTH * Long.parseLong(setting.value()));
                 if (Long.parseLong(valid) > max) {
                     throw new IllegalArgumentException("at most " + (max >> 20) + "M, given the leader's memory");
                 }
@@ -265,7 +268,9 @@ public final class MySqlConfigurator implements EngineConfigurator {
             Map<String, Optional<String>> dynamic = new HashMap<>(changes);
             dynamic.entrySet().removeIf(change -> {
                 Variable variable = catalog.get(change.getKey());
-                boolean stored = variable == null || variable.readOnly() || change.getKey().equals(BUFFER_POOL);
+                boolean stored = variable == null
+                        || variable.readOnly()
+                        || change.getKey().equals(BUFFER_POOL);
                 return stored && !(change.getValue().isEmpty() && recorded.contains(change.getKey()));
             });
             if (!dynamic.isEmpty()) {

@@ -1,17 +1,17 @@
 package io.shareddb.engine.mysql.admin;
 
-import io.shareddb.engine.mysql.variables.VariableRules;
-import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.ReadEviction;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.sql.RefusalTable;
+import io.shareddb.engine.mysql.variables.VariableRules;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.time.Duration;

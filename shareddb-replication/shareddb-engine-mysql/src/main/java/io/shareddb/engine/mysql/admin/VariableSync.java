@@ -380,7 +380,9 @@ public final class VariableSync {
             var _ = Assignments.set(session, name, value);
             return true;
         } catch (SQLException e) {
-            if (name.equals(TIME_ZONE) && value != null && applier(session).systemZone(session).is(value)) {
+            if (name.equals(TIME_ZONE)
+                    && value != null
+                    && applier(session).systemZone(session).is(value)) {
                 session.execute("SET GLOBAL time_zone='SYSTEM'"); // The engine lacks the zone tables.
                 return false;
             }

@@ -2,12 +2,12 @@ package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.variables.Baseline;
 import io.shareddb.engine.mysql.variables.EngineStart;
 import io.shareddb.engine.mysql.variables.VariableRules;
-import io.shareddb.engine.settings.StartValues;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

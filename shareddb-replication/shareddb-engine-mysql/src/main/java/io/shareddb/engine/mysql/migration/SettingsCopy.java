@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.migration;
 
-import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.variables.Assignments;
 import io.shareddb.engine.mysql.variables.SystemZone;
 import io.shareddb.engine.mysql.variables.VariableRules;

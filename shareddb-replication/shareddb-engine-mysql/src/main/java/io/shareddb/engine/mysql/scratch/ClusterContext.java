@@ -1,17 +1,17 @@
 package io.shareddb.engine.mysql.scratch;
 
-import java.util.TreeMap;
-import io.shareddb.engine.mysql.variables.Assignments;
-import io.shareddb.engine.mysql.variables.VariableRules;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.mysql.variables.Assignments;
+import io.shareddb.engine.mysql.variables.VariableRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -61,10 +61,10 @@ record ClusterContext(Supplier<EngineAccess> engine) {
         try (AdminSession session = AdminSession.open(access.administration())) {
             return new TreeMap<>(Assignments.readAll(session))
                     .entrySet().stream()
-                    .filter(entry -> INHERITED_VARIABLES.contains(entry.getKey())
-                            || (scope.equals("GLOBAL") && VariableRules.QUERY_RESULTS.contains(entry.getKey())))
-                    .map(entry -> entry.getKey() + "=" + Assignments.literal(entry.getValue()))
-                    .toList();
+                            .filter(entry -> INHERITED_VARIABLES.contains(entry.getKey())
+                                    || (scope.equals("GLOBAL") && VariableRules.QUERY_RESULTS.contains(entry.getKey())))
+                            .map(entry -> entry.getKey() + "=" + Assignments.literal(entry.getValue()))
+                            .toList();
         }
     }
 

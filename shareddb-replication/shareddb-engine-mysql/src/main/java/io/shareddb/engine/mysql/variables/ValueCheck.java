@@ -104,7 +104,8 @@ public record ValueCheck(String name, Variable variable, Map<String, String> val
             return new BigInteger(value).toString();
         }
         List<String> choices = CHOICES.getOrDefault(name, List.of("ON", "OFF")).stream()
-                .filter(choice -> !choice.equals("pool-of-threads") || variable.choices().contains(choice))
+                .filter(choice ->
+                        !choice.equals("pool-of-threads") || variable.choices().contains(choice))
                 .toList();
         return choices.stream()
                 .filter(value::equalsIgnoreCase)

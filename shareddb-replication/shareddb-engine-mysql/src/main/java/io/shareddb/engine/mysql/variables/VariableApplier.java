@@ -276,9 +276,7 @@ public final class VariableApplier {
         if (!value.equals(SystemZone.SYSTEM)) {
             return SystemZone.normalize(value);
         }
-        return target != null && systemZone(session).is(target)
-                ? SystemZone.normalize(target)
-                : zoneName(session);
+        return target != null && systemZone(session).is(target) ? SystemZone.normalize(target) : zoneName(session);
     }
 
     private String zoneName(AdminSession session) {

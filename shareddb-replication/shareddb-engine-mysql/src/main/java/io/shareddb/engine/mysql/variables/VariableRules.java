@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.variables;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import io.shareddb.engine.settings.EngineSetting.Effect;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 

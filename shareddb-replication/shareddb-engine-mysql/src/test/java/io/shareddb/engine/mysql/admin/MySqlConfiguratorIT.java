@@ -110,8 +110,10 @@ class MySqlConfiguratorIT {
         assertThat(settings.validate(setting("Sort-Buffer-Size"), "4M")).isEqualTo("4194304");
         assertThat(settings.validate(setting("slow_query_log"), "1")).isEqualTo("ON");
         assertThat(settings.validate(setting("time_zone"), "SYSTEM")).isNotEqualTo("SYSTEM");
-        assertThat(settings.validate(setting("innodb_buffer_pool_size"), "256M")).isEqualTo("268435456");
-        assertThat(settings.validate(setting("innodb_flush_method"), "o_direct")).isEqualTo("O_DIRECT");
+        assertThat(settings.validate(setting("innodb_buffer_pool_size"), "256M"))
+                .isEqualTo("268435456");
+        assertThat(settings.validate(setting("innodb_flush_method"), "o_direct"))
+                .isEqualTo("O_DIRECT");
         Map.of(
                         "max_connections", "99999999",
                         "max_allowed_packet", "2000001",

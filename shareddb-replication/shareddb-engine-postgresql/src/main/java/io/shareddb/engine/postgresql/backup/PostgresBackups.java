@@ -1,6 +1,5 @@
 package io.shareddb.engine.postgresql.backup;
 
-import java.util.function.UnaryOperator;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Writes base backups as tar archives, which a plain PostgreSQL can also start from. Thread-safe.

@@ -1,9 +1,9 @@
 package io.shareddb.engine.postgresql.managed;
 
-import io.shareddb.engine.postgresql.server.InternalLogging;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.replication.WalCapture;
+import io.shareddb.engine.postgresql.server.InternalLogging;
 import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.server.SuperuserAccess;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;

@@ -1,6 +1,5 @@
 package io.shareddb.engine.postgresql.managed;
 
-import io.shareddb.engine.postgresql.settings.ConfigurationFile;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineState;
@@ -17,6 +16,7 @@ import io.shareddb.engine.postgresql.process.ServerHome;
 import io.shareddb.engine.postgresql.replication.WalCapture;
 import io.shareddb.engine.postgresql.replication.WalRelay;
 import io.shareddb.engine.postgresql.server.Sql;
+import io.shareddb.engine.postgresql.settings.ConfigurationFile;
 import io.shareddb.engine.postgresql.wal.Timeline;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
@@ -387,8 +387,7 @@ final class PostgresEngine implements RelayEngine {
 
     @Override
     public EngineInfo info() {
-        return new EngineInfo(
-                Programs.PRODUCT, home.programs().version().toString(), port, Programs.VARIANT);
+        return new EngineInfo(Programs.PRODUCT, home.programs().version().toString(), port, Programs.VARIANT);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.shareddb.engine.postgresql.managed;
 
-import io.shareddb.engine.postgresql.settings.ConfigurationFile;
-import io.shareddb.engine.postgresql.settings.ConfiguredServer;
 import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Engine;
@@ -13,6 +11,8 @@ import io.shareddb.engine.postgresql.replication.WalRelay;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.PostgresSessions;
 import io.shareddb.engine.postgresql.server.Sql;
+import io.shareddb.engine.postgresql.settings.ConfigurationFile;
+import io.shareddb.engine.postgresql.settings.ConfiguredServer;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.spi.EngineReplication;

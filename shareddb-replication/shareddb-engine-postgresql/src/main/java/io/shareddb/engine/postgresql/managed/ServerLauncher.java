@@ -1,10 +1,10 @@
 package io.shareddb.engine.postgresql.managed;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.postgresql.settings.AdoptedSettings;
 import io.shareddb.engine.postgresql.settings.ConfigurationFile;
 import io.shareddb.engine.postgresql.settings.NodeConfiguration;
-import io.shareddb.engine.settings.StartValues;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;

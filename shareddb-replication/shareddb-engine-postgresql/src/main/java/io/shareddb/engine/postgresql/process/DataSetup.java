@@ -1,13 +1,13 @@
 package io.shareddb.engine.postgresql.process;
 
-import io.shareddb.engine.postgresql.server.InternalLogging;
-import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.postgresql.server.Accounts;
 import io.shareddb.engine.postgresql.server.CatalogAdditions;
+import io.shareddb.engine.postgresql.server.InternalLogging;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.SessionOptions;
 import io.shareddb.engine.postgresql.server.Sql;

@@ -1,6 +1,5 @@
 package io.shareddb.engine.postgresql.process;
 
-import java.io.InterruptedIOException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
@@ -10,6 +9,7 @@ import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.spi.EngineConfig;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

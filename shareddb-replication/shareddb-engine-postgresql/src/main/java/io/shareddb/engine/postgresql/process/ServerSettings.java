@@ -1,14 +1,14 @@
 package io.shareddb.engine.postgresql.process;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.spi.EngineConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**

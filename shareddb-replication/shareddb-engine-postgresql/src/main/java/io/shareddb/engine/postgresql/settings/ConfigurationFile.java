@@ -2,9 +2,9 @@ package io.shareddb.engine.postgresql.settings;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.shareddb.engine.StartValues;
 import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.server.Sql;
-import io.shareddb.engine.settings.StartValues;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -57,7 +57,10 @@ public final class ConfigurationFile {
         write(loaded);
         for (String name : StartValues.differences(settings.values(), started.values())) {
             if (settings.values().containsKey(name)) {
-                log.info("the engine uses {}={}, because its last primary did", name, started.values().get(name));
+                log.info(
+                        "the engine uses {}={}, because its last primary did",
+                        name,
+                        started.values().get(name));
             }
         }
     }

@@ -50,7 +50,8 @@ final class ConfigurationReader {
             return;
         }
         try {
-            List<String> lines = new String(Files.readAllBytes(file), UTF_8).lines().toList();
+            List<String> lines =
+                    new String(Files.readAllBytes(file), UTF_8).lines().toList();
             for (int i = 0; i < lines.size(); i++) {
                 Matcher line = ASSIGNMENT.matcher(lines.get(i));
                 if (line.matches()) {

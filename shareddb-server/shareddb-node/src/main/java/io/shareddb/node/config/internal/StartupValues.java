@@ -88,8 +88,8 @@ public final class StartupValues {
     }
 
     private static boolean isRestated(Configuration archived, String name, String live, Optional<String> stated) {
-        return stated.filter(value ->
-                        !value.equals(live) && !value.equals(archived.overridden().get(name)))
+        return stated.filter(value -> !value.equals(live)
+                        && !value.equals(archived.overridden().get(name)))
                 .isPresent();
     }
 }

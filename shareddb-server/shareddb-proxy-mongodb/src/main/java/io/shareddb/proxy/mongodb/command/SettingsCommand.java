@@ -113,7 +113,8 @@ public final class SettingsCommand {
             if (!names.add(name)) {
                 return Optional.of("the field " + name + " occurs twice");
             }
-            boolean resizesCache = name.equals(STORAGE_CONFIG) && CACHE_SIZE.matcher(field.string()).matches();
+            boolean resizesCache = name.equals(STORAGE_CONFIG)
+                    && CACHE_SIZE.matcher(field.string()).matches();
             Optional<String> refusal = command.name().equals(SET_PARAMETER) && !resizesCache
                     ? ParameterRules.refusal(name)
                     : Optional.empty();

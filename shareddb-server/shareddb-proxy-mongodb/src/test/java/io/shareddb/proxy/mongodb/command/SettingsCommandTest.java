@@ -28,7 +28,8 @@ class SettingsCommandTest {
             """)
     void commandWithASettingChangesTheCluster(boolean changes, String fields) {
         Message request = message(fields);
-        assertThat(SettingsCommand.changesSettings(Command.of(request), request)).isEqualTo(changes);
+        assertThat(SettingsCommand.changesSettings(Command.of(request), request))
+                .isEqualTo(changes);
     }
 
     @ParameterizedTest

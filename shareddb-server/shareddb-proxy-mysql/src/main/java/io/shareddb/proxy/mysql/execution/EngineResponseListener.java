@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import java.util.Optional;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.log.io.FailureText;
@@ -24,6 +23,7 @@ import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -247,11 +247,12 @@ final class EngineResponseListener extends ResponseListener {
 
     /** Answers with an error if the cluster has refused and undone a value that the engine had accepted. */
     private boolean refusesSetting(Throwable failure) {
-        Optional<ProblemException> refusal = ProblemException.findIn(failure)
-                .filter(_ -> request.statement().has(Statement.Effect.SETS_GLOBALS));
+        Optional<ProblemException> refusal =
+                ProblemException.findIn(failure).filter(_ -> request.statement().has(Statement.Effect.SETS_GLOBALS));
         refusal.ifPresent(cause -> {
-            stream().releaseAs(ProxyErrors.refused(
-                    new StatementPolicy.Refusal("this setting", cause.problem().detail())));
+            stream()
+                    .releaseAs(ProxyErrors.refused(new StatementPolicy.Refusal(
+                            "this setting", cause.problem().detail())));
             session.client().flush();
         });
         return refusal.isPresent();

@@ -1,8 +1,5 @@
 package io.shareddb.proxy.mysql.session;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
-import io.shareddb.proxy.mysql.listener.StatementResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -12,14 +9,17 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.listener.ClientStatement;
 import io.shareddb.proxy.mysql.listener.Decision;
 import io.shareddb.proxy.mysql.listener.StatementListener;
+import io.shareddb.proxy.mysql.listener.StatementResult;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.shareddb.engine.postgresql.wire.MessageWriter;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
@@ -9,6 +8,7 @@ import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.continuity.SessionValues;
 import io.shareddb.proxy.postgresql.link.Frame;

@@ -147,7 +147,8 @@ final class Dispatch implements Router.RoutingContext {
     }
 
     private boolean isBoundToStandby() {
-        return hasLocalConnection() && (session.state().inTransaction() || session.state().isPinned());
+        return hasLocalConnection()
+                && (session.state().inTransaction() || session.state().isPinned());
     }
 
     private boolean isReadOnlyApi() {

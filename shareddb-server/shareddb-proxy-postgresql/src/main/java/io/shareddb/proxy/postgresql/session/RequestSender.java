@@ -1,13 +1,12 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.shareddb.engine.postgresql.server.AlterSystem;
-import io.shareddb.proxy.postgresql.sql.Refusals;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.postgresql.server.AlterSystem;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
@@ -19,6 +18,7 @@ import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.CatalogEffects;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.Refusals;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,10 +1,10 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.shareddb.engine.postgresql.server.AlterSystem;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.postgresql.server.AlterSystem;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.log.history.LogHistory;

@@ -1,9 +1,8 @@
-package io.shareddb.engine.settings;
+package io.shareddb.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.engine.EngineException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

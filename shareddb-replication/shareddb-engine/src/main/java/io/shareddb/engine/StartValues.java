@@ -1,6 +1,5 @@
-package io.shareddb.engine.settings;
+package io.shareddb.engine;
 
-import io.shareddb.engine.EngineException;
 import io.shareddb.log.io.DurableFiles;
 import java.io.IOException;
 import java.io.Reader;
