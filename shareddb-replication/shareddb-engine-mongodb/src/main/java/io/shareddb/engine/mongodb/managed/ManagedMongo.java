@@ -102,7 +102,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         this.featureVersion = new FeatureVersion(home.data(), program.version());
         this.startValues = new StartValues(directory);
         this.startOptions = new StartOptions(home, configuredOptions);
-        this.settings = new MongoConfigurator(home, startOptions);
+        this.settings = new MongoConfigurator(home, startOptions, resources.memory());
         EngineFiles.run("cannot create " + sockets, () -> SocketDirectory.create(sockets));
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mongodb.settings;
 
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.process.Mongod;
@@ -28,6 +29,7 @@ public final class MongoConfigurator implements EngineConfigurator {
 
     private final StartOptions options;
     private final TrialServer trial;
+    private final MemoryBudget memory;
     private final Set<String> suspended = new HashSet<>(); // Guarded by this, which also orders the engine's changes.
 
     /** The last description of each parameter, because the node lists about a thousand every few seconds. */
@@ -38,7 +40,8 @@ public final class MongoConfigurator implements EngineConfigurator {
 
     private record Description(Parameter parameter, EngineSetting setting) {}
 
-    public MongoConfigurator(Mongod.Home home, StartOptions options) {
+    public MongoConfigurator(Mongod.Home home, StartOptions options, MemoryBudget memory) {
+        this.memory = memory;
         this.options = options;
         this.trial = new TrialServer(home);
     }
@@ -131,6 +134,7 @@ public final class MongoConfigurator implements EngineConfigurator {
 
     @Override
     public synchronized Outcome apply(Values values) {
+        memory.resizeLiveCache(options.cacheMegabytes(options.admitted(values.merged())));
         return running().apply(values.merged(), suspended);
     }
 

@@ -118,7 +118,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
         this.lastGoodOptions = new LastGoodOptions(home.directory(), config.memoryMegabytes(), config.options());
         this.startValues = new StartValues(home.directory());
         this.adopted = new AdoptedSettings(home.directory(), ServerSettings.names(config.options()));
-        this.configurator = new PostgresConfigurator(this::server, adopted);
+        this.configurator = new PostgresConfigurator(this::server, adopted, resources.memory());
         this.dataIdentity = newDataIdentity();
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.engine.postgresql.settings;
 
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.server.Sql;
@@ -32,11 +33,14 @@ public final class PostgresConfigurator implements EngineConfigurator {
                 source ~ '^(client|session|database|user|global)' AS overridden
             FROM pg_settings""";
 
+    private static final String CACHE_MEGABYTES = "SELECT pg_size_bytes(current_setting('shared_buffers')) >> 20";
+
     private static final Pattern SECRET = Pattern.compile(".*(conninfo|_command|\\.).*");
     private static final String TEXT_SEARCH = "default_text_search_config";
 
     private final Supplier<Optional<? extends ConfiguredServer>> servers;
     private final AdoptedSettings adopted;
+    private final MemoryBudget memory;
     private volatile Optional<ClusterSettings> cluster = Optional.empty();
     private volatile @Nullable Applied applied; // Written under this.
 
@@ -48,8 +52,14 @@ public final class PostgresConfigurator implements EngineConfigurator {
         T run(ConfiguredServer server) throws IOException, SQLException;
     }
 
-    /** Creates a configurator. {@code servers} supplies the current run of the server. */
-    public PostgresConfigurator(Supplier<Optional<? extends ConfiguredServer>> servers, AdoptedSettings adopted) {
+    /**
+     * Creates a configurator.
+     *
+     * @param servers supplies the current run of the server
+     * @param memory learns the size of the server's cache
+     */
+    public PostgresConfigurator(Supplier<Optional<? extends ConfiguredServer>> servers, AdoptedSettings adopted, MemoryBudget memory) {
+        this.memory = memory;
         this.servers = servers;
         this.adopted = adopted;
     }
@@ -164,6 +174,7 @@ public final class PostgresConfigurator implements EngineConfigurator {
             try (Connection operator = server.connection()) {
                 file.update(wanted.settings(), operator);
                 List<String> pending = Sql.column(operator, "SELECT name FROM pg_settings WHERE pending_restart");
+                memory.resizeLiveCache(Long.parseLong(Sql.column(operator, CACHE_MEGABYTES).getFirst()));
                 Outcome outcome = new Outcome(Set.copyOf(pending), wanted.refused());
                 applied = new Applied(file, values, limits, outcome);
                 return outcome;
