@@ -205,6 +205,25 @@ class ExactValuesIT {
         }
     }
 
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void storedColumnHasTheGlobalPrecisionAfterTheOperatorHasOpenedItsTable() throws Exception {
+        try {
+            setGlobal("div_precision_increment", "12");
+            db.execute("CREATE TABLE t (id INT PRIMARY KEY, third DECIMAL(20, 12) AS (id / 3) STORED)", "FLUSH TABLES");
+            db.awaitSeq();
+            db.backups().run("/v1/check", "{}");
+
+            db.execute("INSERT INTO t (id) VALUES (1)");
+
+            assertThat(db.column("SELECT third FROM t")).containsExactly("0.333333333333");
+            db.execute("DROP TABLE t");
+            db.awaitSeq();
+        } finally {
+            setGlobal("div_precision_increment", "DEFAULT");
+        }
+    }
+
     private void setGlobal(String name, String value) throws SQLException {
         db.execute("SET GLOBAL " + name + " = " + value, "SET " + name + " = DEFAULT");
     }
