@@ -21,7 +21,7 @@ class ApiReferenceTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "api.md");
     private static final Path SOURCES = Path.of("src/main/resources/io/shareddb/api/http/endpoint/openapi");
     private static final List<Section> SECTIONS = List.of(
-            new Section("Cluster and nodes", List.of("cluster", "check", "diagnostics")),
+            new Section("Cluster and nodes", List.of("cluster", "restart", "check", "diagnostics")),
             new Section("Operations", List.of("operation")),
             new Section("Events and metrics history", List.of("monitoring")),
             new Section("Settings", List.of("settings", "engine-settings")),
