@@ -122,7 +122,7 @@ public final class StartValues {
         }
         Map<String, String> values = new HashMap<>();
         properties.stringPropertyNames().forEach(name -> values.put(name, properties.getProperty(name)));
-        return values;
+        return Map.copyOf(values);
     }
 
     private void writeWorking(Map<String, String> values) {

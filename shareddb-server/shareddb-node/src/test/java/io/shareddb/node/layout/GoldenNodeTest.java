@@ -25,6 +25,7 @@ import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.member.RestartPlan;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationClient;
@@ -34,6 +35,7 @@ import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.cluster.role.reconcile.ReplicaCopy;
 import io.shareddb.cluster.role.reconcile.UnconfirmedTables;
+import io.shareddb.cluster.secret.SecretState;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.history.outcome.WriteFence;
@@ -71,6 +73,7 @@ class GoldenNodeTest {
             Map.entry("promoted", type("cluster.recovery.ReplicaPromotion$Document")),
             Map.entry("recovery", RecoveryPlan.class),
             Map.entry("replica", ReplicaCopy.class),
+            Map.entry("restart", RestartPlan.class),
             Map.entry("role", type("cluster.role.reconcile.PersistentRoleState$Document")),
             Map.entry("settings", ChangedSettings.class),
             Map.entry("unchecked", type("api.admin.check.PendingDdlChecks$SavedState")),
@@ -104,6 +107,8 @@ class GoldenNodeTest {
             AuditEntry.class,
             BrowserSessions.BrowserSession.class,
             type("api.http.auth.IdempotencyKeys$Attempt"),
+            SecretState.class,
+            SecretState.Stage[].class,
             NodeKind[].class,
             NodeState[].class,
             NodeStatus.Condition[].class,

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mongodb.settings;
 
-import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.settings.ClusterSettings;

@@ -114,7 +114,7 @@ public final class Assignments {
                 throw e;
             }
             assignment.run(Quoting.string(String.join(",", known)));
-            return unknown;
+            return List.copyOf(unknown);
         }
     }
 

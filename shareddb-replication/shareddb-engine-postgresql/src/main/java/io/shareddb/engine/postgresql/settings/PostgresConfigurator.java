@@ -1,7 +1,7 @@
 package io.shareddb.engine.postgresql.settings;
 
-import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.MemoryBudget;
 import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wal.ControlFile;
@@ -58,7 +58,8 @@ public final class PostgresConfigurator implements EngineConfigurator {
      * @param servers supplies the current run of the server
      * @param memory learns the size of the server's cache
      */
-    public PostgresConfigurator(Supplier<Optional<? extends ConfiguredServer>> servers, AdoptedSettings adopted, MemoryBudget memory) {
+    public PostgresConfigurator(
+            Supplier<Optional<? extends ConfiguredServer>> servers, AdoptedSettings adopted, MemoryBudget memory) {
         this.memory = memory;
         this.servers = servers;
         this.adopted = adopted;
@@ -174,7 +175,8 @@ public final class PostgresConfigurator implements EngineConfigurator {
             try (Connection operator = server.connection()) {
                 file.update(wanted.settings(), operator);
                 List<String> pending = Sql.column(operator, "SELECT name FROM pg_settings WHERE pending_restart");
-                memory.resizeLiveCache(Long.parseLong(Sql.column(operator, CACHE_MEGABYTES).getFirst()));
+                memory.resizeLiveCache(
+                        Long.parseLong(Sql.column(operator, CACHE_MEGABYTES).getFirst()));
                 Outcome outcome = new Outcome(Set.copyOf(pending), wanted.refused());
                 applied = new Applied(file, values, limits, outcome);
                 return outcome;
