@@ -54,7 +54,7 @@ record DiskParts(List<Path> data, List<Path> log, List<Path> history, List<Path>
         } catch (NoSuchFileException e) {
             return List.of(); // A witness has no data, for example, and a reseed replaces that folder.
         }
-        return paths;
+        return List.copyOf(paths);
     }
 
     private static void collectUnassigned(Path path, Set<Path> assigned, List<Path> paths) throws IOException {

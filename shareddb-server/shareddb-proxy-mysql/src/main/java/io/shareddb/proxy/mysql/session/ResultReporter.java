@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.session;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.listener.StatementResult;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class ResultReporter {
     /** The class of SQLSTATE for a lost connection. */
     private static final String CONNECTION_EXCEPTION = "08";
+
+    private static final String GENERAL_ERROR = "HY000";
 
     private final Session session;
     private @Nullable ListenerCall current;
@@ -47,9 +50,10 @@ final class ResultReporter {
         if (error == null) {
             return new StatementResult.Succeeded();
         }
-        return error.sqlState().startsWith(CONNECTION_EXCEPTION)
+        String sqlState = Objects.requireNonNullElse(error.sqlState(), GENERAL_ERROR);
+        return sqlState.startsWith(CONNECTION_EXCEPTION)
                 ? new StatementResult.Unknown()
-                : new StatementResult.Failed(error.number(), error.sqlState(), error.message());
+                : new StatementResult.Failed(error.number(), sqlState, error.message());
     }
 
     private void report(ListenerCall call, StatementResult.Outcome outcome) {
