@@ -150,7 +150,7 @@ class RollingRestartTest {
             nodes.forEach(node -> node.engine().startValues(values));
             begin(false);
 
-            assertThat(awaitEnd(State.FAILED).failure()).contains("did not start with the new value of page_size");
+            assertThat(awaitEnd(State.FAILED).failure()).contains("did not start after the change of page_size");
             assertThat(oldEngines).filteredOn(CompletableFuture::isDone).hasSize(1);
         });
     }

@@ -7,7 +7,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,8 +43,14 @@ public final class StartValues {
 
         /** Returns a description for the status. */
         public String describe() {
-            return "the engine did not start with the new value of " + String.join(", ", names)
-                    + ", and uses the last working one: " + cause;
+            return "the engine did not start after the change of " + String.join(", ", names)
+                    + ", and was started with the last working values: " + summary();
+        }
+
+        /** Returns the first and the last line of the cause, which may quote the engine's log. */
+        private String summary() {
+            List<String> lines = cause.lines().filter(line -> !line.isBlank()).toList();
+            return lines.size() < 2 ? cause.strip() : lines.getFirst() + " " + lines.getLast();
         }
     }
 
@@ -71,9 +79,9 @@ public final class StartValues {
         return started;
     }
 
-    /** Returns the failure of the last start, as long as one of the values that may have caused it is still wanted. */
+    /** Returns the failure of the last start, until one of the values that may have caused it changes. */
     public Optional<Failure> failure() {
-        return failure.filter(last -> !differences(last.values(), wanted).containsAll(last.names()));
+        return failure.filter(last -> Collections.disjoint(differences(last.values(), wanted), last.names()));
     }
 
     /** Starts the engine with the wanted values, or else with the last working ones. */
@@ -89,7 +97,10 @@ public final class StartValues {
             }
             result = start.with(working); // If this fails too, the values are not the cause.
             Failure failed = new Failure(values, differences(values, working), String.valueOf(e.getMessage()));
-            log.warn("{}", failed.describe());
+            log.warn(
+                    "the engine did not start with the new value of {}: {}",
+                    String.join(", ", failed.names()),
+                    failed.cause());
             started = working;
             failure = Optional.of(failed);
             return result;

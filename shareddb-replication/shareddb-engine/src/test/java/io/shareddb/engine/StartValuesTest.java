@@ -30,7 +30,7 @@ class StartValuesTest {
 
         assertThat(second.start(StartValuesTest::startUnlessHuge)).isEqualTo(WORKING);
         assertThat(second.started()).isEqualTo(WORKING);
-        assertThat(second.failure().orElseThrow().describe()).contains("new value of cache,", "out of memory");
+        assertThat(second.failure().orElseThrow().describe()).contains("change of cache,", "out of memory");
 
         second.set(WORKING);
         assertThat(second.failure()).isEmpty();

@@ -13,6 +13,9 @@ public interface NodeProxy extends AutoCloseable {
     /** Starts to observe the committed transactions. The node calls this method once, before it starts its log. */
     default void observe(LogHistory history) {}
 
+    /** Discards what the proxy has cached of the engine's settings. Does not block. */
+    default void onEngineSettingsChanged() {}
+
     /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
     default Optional<LoginProblem> loginProblem() {
         return Optional.empty();

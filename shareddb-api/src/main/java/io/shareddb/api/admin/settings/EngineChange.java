@@ -54,9 +54,9 @@ public record EngineChange(Map<String, Optional<String>> values, String node, Se
         EngineSetting setting = found.orElseThrow(() -> new ProblemException(new Problem(
                 404,
                 "no-such-setting",
-                "The engine has no such setting",
+                "No such setting",
                 "the engine has no setting " + name,
-                "Run 'shareddb engine-setting list --all' to list the engine's settings.")));
+                "Run 'shareddb engine-setting list' with a part of the name to find it.")));
         if (!setting.refusal().isEmpty()) {
             throw new ProblemException(new Problem(
                     409,

@@ -13,6 +13,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.io.IdleDetector;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,9 @@ public final class EngineSettings implements ClusterSettings {
 
         /** Returns the name of a member. */
         String nameOf(NodeId node);
+
+        /** Returns whether these nodes include a majority of the voters. */
+        boolean isQuorum(Set<NodeId> nodes);
 
         /** Shows a change in the list of events. */
         void recordEvent(String change, String author);
@@ -146,10 +150,13 @@ public final class EngineSettings implements ClusterSettings {
     public Listing commit(EngineChange change, String author) {
         EngineConfigurator engine = requireEngine();
         return onEngine(() -> {
-            store(engine, change);
+            boolean replicated = store(engine, change);
             host.recordEvent(change.describe(), author);
             local.examine();
             Map<NodeId, Optional<EngineReport>> reports = sync.exchangeWithAll();
+            if (!replicated) {
+                requireQuorum(reports);
+            }
             List<EngineSetting> settings = change.values().keySet().stream()
                     .map(name -> engine.find(name).orElseGet(() -> unknown(name)))
                     .toList();
@@ -157,18 +164,35 @@ public final class EngineSettings implements ClusterSettings {
         });
     }
 
-    private void store(EngineConfigurator engine, EngineChange change) {
+    private void requireQuorum(Map<NodeId, Optional<EngineReport>> reports) {
+        Set<NodeId> confirmed = new HashSet<>(reports.keySet());
+        confirmed.removeIf(node -> reports.getOrDefault(node, Optional.empty()).isEmpty());
+        confirmed.add(host.localId());
+        if (!host.isQuorum(confirmed)) {
+            throw new ProblemException(new Problem(
+                    503,
+                    "outcome-unknown",
+                    "The change may take effect",
+                    "the leader has stored the change, but no majority has confirmed it; the other nodes take it when"
+                            + " they reach this node and run its version",
+                    "Repeat the change, or reset the setting, when the cluster is healthy."));
+        }
+    }
+
+    /** Stores a change, and returns whether the engine has already replicated all of it to a quorum. */
+    private boolean store(EngineConfigurator engine, EngineChange change) {
         synchronized (changes) {
             long epoch = local.role()
                     .filter(RoleView::writable)
                     .orElseThrow(() -> unavailable("this node is not the leader"))
                     .epoch();
             Map<String, Optional<String>> toStore = new HashMap<>(change.values());
-            if (change.node().equals(StoredValues.ALL_NODES)) {
-                // An older stored value must not return when the replicated one is reset.
-                engine.replicate(change.values()).forEach(name -> toStore.put(name, Optional.empty()));
-            }
+            Set<String> replicated =
+                    change.node().equals(StoredValues.ALL_NODES) ? engine.replicate(change.values()) : Set.of();
+            // An older stored value must not return when the replicated one is reset.
+            replicated.forEach(name -> toStore.put(name, Optional.empty()));
             local.store().update(stored -> stored.with(toStore, change.node(), epoch));
+            return replicated.containsAll(change.values().keySet());
         }
     }
 
@@ -180,8 +204,14 @@ public final class EngineSettings implements ClusterSettings {
     @Override
     public void change(Map<String, Optional<String>> values, String author) {
         EngineChange change = prepare(values, StoredValues.ALL_NODES);
-        var _ = commit(change, author);
-        host.audit(change.values(), author);
+        StoredValues before = local.store().values();
+        try {
+            var _ = commit(change, author);
+        } finally {
+            if (!local.store().values().equals(before)) { // A change without a quorum may still take effect.
+                host.audit(change.values(), author);
+            }
+        }
     }
 
     @Override

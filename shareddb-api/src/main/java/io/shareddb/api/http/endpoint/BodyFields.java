@@ -35,8 +35,8 @@ public final class BodyFields {
     private BodyFields() {}
 
     /**
-     * Returns the top-level fields of {@code body}, or no fields if the body is empty. Nested objects are returned
-     * empty, and an array keeps only its first 20 strings.
+     * Returns the top-level fields of {@code body}, or no fields if the body is empty. A nested object keeps only its
+     * simple values, and an array keeps only its first 20 strings.
      *
      * @throws ProblemException if the body is not a single JSON object or is too complex; the problem never quotes the
      *     body
@@ -52,7 +52,7 @@ public final class BodyFields {
             }
             for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                 switch (parser.nextToken()) {
-                    case START_OBJECT -> fields.putObject(name);
+                    case START_OBJECT -> readValues(parser, fields.putObject(name));
                     case START_ARRAY -> readStrings(parser, fields.putArray(name));
                     default -> fields.set(name, parser.readValueAsTree());
                 }
@@ -67,6 +67,15 @@ public final class BodyFields {
                     + " names and values, " + MAX_DEPTH + " levels deep)"));
         } catch (IOException e) {
             throw malformed();
+        }
+    }
+
+    private static void readValues(JsonParser parser, ObjectNode values) throws IOException {
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            if (parser.nextToken().isScalarValue()) {
+                values.set(name, parser.readValueAsTree());
+            }
+            parser.skipChildren();
         }
     }
 

@@ -222,4 +222,14 @@ class EngineSettingsTest {
         change(a, "removed", Optional.empty(), StoredValues.ALL_NODES);
         assertThat(b.settings.clusterValues()).isEmpty();
     }
+
+    @Test
+    void changeThatNoMajorityHasIsNotAcknowledged() {
+        start();
+        a.reachable = false;
+
+        assertThatThrownBy(() -> a.settings.change(Map.of("zone", Optional.of("Lima")), "app"))
+                .hasMessageContaining("no majority has confirmed it");
+        assertThat(a.audited).hasSize(1);
+    }
 }

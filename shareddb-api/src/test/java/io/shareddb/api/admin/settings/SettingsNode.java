@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -79,6 +80,11 @@ final class SettingsNode implements NodeRequests, EngineSettings.Host, AutoClose
     @Override
     public String nameOf(NodeId node) {
         return node.value();
+    }
+
+    @Override
+    public boolean isQuorum(Set<NodeId> nodes) {
+        return nodes.size() > cluster.size() / 2;
     }
 
     @Override

@@ -78,7 +78,12 @@ final class DatabaseClient implements AutoCloseable {
 
     /** Undoes the last commit, which must succeed. */
     void undoLast() throws Exception {
-        ApiClient.Response response = undo(awaitSeq(), false);
+        // An entry of the audit log, for example for SET GLOBAL, may follow this database's last transaction.
+        String seq = get("/v1/transactions?limit=1&text=" + name)
+                .json()
+                .at("/items/0/seq")
+                .asText();
+        ApiClient.Response response = undo(seq, false);
         assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
 

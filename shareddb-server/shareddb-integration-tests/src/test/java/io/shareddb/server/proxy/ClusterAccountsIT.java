@@ -297,12 +297,12 @@ class ClusterAccountsIT {
         }
     }
 
-    /** Returns whether the status flags of the greeting have {@code NO_BACKSLASH_ESCAPES}. */
-    private static boolean announcesNoBackslashEscapes(int port) throws IOException {
+    /** Returns whether the status flags of the greeting have {@code flag}. */
+    private static boolean announces(int port, StatusFlag flag) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             byte[] header = socket.getInputStream().readNBytes(4);
             ByteBuf payload = Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(header[0] & 0xff));
-            return Greeting.read(payload).status().has(StatusFlag.NO_BACKSLASH_ESCAPES);
+            return Greeting.read(payload).status().has(flag);
         }
     }
 
@@ -313,14 +313,32 @@ class ClusterAccountsIT {
             try {
                 statement.execute("SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES'");
                 for (int port : ports()) {
-                    assertThat(announcesNoBackslashEscapes(port)).isTrue();
+                    assertThat(announces(port, StatusFlag.NO_BACKSLASH_ESCAPES)).isTrue();
                 }
             } finally {
                 statement.execute("SET GLOBAL sql_mode = DEFAULT");
             }
         }
         for (int port : ports()) {
-            assertThat(announcesNoBackslashEscapes(port)).isFalse();
+            assertThat(announces(port, StatusFlag.NO_BACKSLASH_ESCAPES)).isFalse();
+        }
+    }
+
+    @Test
+    void greetingFollowsAnAutocommitThatTheApiHasChanged() throws Exception {
+        for (int port : ports()) {
+            assertThat(announces(port, StatusFlag.AUTOCOMMIT)).isTrue();
+        }
+        try {
+            cluster.leader().send("PATCH", "/v1/engine/settings", "{\"values\": {\"autocommit\": \"OFF\"}}");
+            for (int port : ports()) {
+                assertThat(announces(port, StatusFlag.AUTOCOMMIT)).isFalse();
+            }
+        } finally {
+            cluster.leader().send("PATCH", "/v1/engine/settings", "{\"values\": {\"autocommit\": null}}");
+        }
+        for (int port : ports()) {
+            assertThat(announces(port, StatusFlag.AUTOCOMMIT)).isTrue();
         }
     }
 

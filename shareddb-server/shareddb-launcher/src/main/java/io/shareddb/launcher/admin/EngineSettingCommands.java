@@ -129,7 +129,7 @@ final class EngineSettingCommands {
     }
 
     /** A change for all nodes or for one. */
-    private abstract static class SettingChange extends ChangeCommand {
+    abstract static class SettingChange extends ChangeCommand {
 
         @Option(
                 names = "--node",

@@ -66,6 +66,7 @@ final class SupportBundleCommand extends ApiCommand {
             try {
                 JsonNode nodes = bundle.addJson("cluster.json", "/v1/cluster").path("nodes");
                 bundle.addJson("settings.json", "/v1/settings");
+                bundle.addJson("engine-settings.json", "/v1/engine/settings");
                 bundle.addJson("events.json", "/v1/events");
                 bundle.addJson("operations.json", "/v1/operations");
                 bundle.addJson("metrics.json", "/v1/metrics?range=1h");

@@ -39,6 +39,13 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
     private static final Pattern JSON_ATTRIBUTES = Pattern.compile(
             "(?md)^(\\{\"t\":[^}]*},\"s\":\"\\w+\", *\"c\":\"(?!CONTROL|ELECTION|REPL_HB|WT).*?\"attr\":).*$");
 
+    /** Matches the rest of a PostgreSQL log line that quotes a statement, its parameters or its plan. */
+    private static final Pattern STATEMENT = Pattern.compile("(?md)((?:(?:LOG:  |ms  )(?:statement|plan"
+            + "|(?:parse|bind|execute) [^:\\n]*)|DETAIL:  [Pp]arameters|STATEMENT|QUERY|CONTEXT|LOG:  AUDIT):).*$");
+
+    /** Matches the further lines of a PostgreSQL message, which start with a tab. */
+    private static final Pattern CONTINUATION = Pattern.compile("(?md)^\\t.*\\n?");
+
     public Diagnostics {
         secrets = secrets.stream()
                 .filter(secret -> !secret.isEmpty())
@@ -80,7 +87,11 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
         Map<String, String> files = new LinkedHashMap<>();
         for (Path file : logFiles()) {
             if (Files.isReadable(file)) {
-                files.put(file.getFileName().toString(), redact(readTail(file)));
+                String tail = readTail(file);
+                String text = file.equals(layout.engineLog())
+                        ? CONTINUATION.matcher(tail).replaceAll("")
+                        : tail;
+                files.put(file.getFileName().toString(), redact(text));
             }
         }
         return files;
@@ -109,6 +120,7 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
 
     String redact(String text) {
         String redacted = JSON_ATTRIBUTES.matcher(text).replaceAll("$1\"***\"}");
+        redacted = STATEMENT.matcher(redacted).replaceAll("$1 ***");
         for (String secret : secrets) {
             redacted = redacted.replace(secret, "***");
         }

@@ -104,7 +104,8 @@ public final class RuntimeSettings implements SettingsService {
                         404,
                         "no-such-setting",
                         "There is no setting " + name,
-                        "Run 'shareddb setting list' or GET /v1/settings to list all settings.")));
+                        "Run 'shareddb setting list' or GET /v1/settings to list all settings."
+                                + " 'shareddb engine-setting' changes those of the engine.")));
         if (!setting.isChangeable()) {
             throw new ProblemException(new Problem(
                     409,

@@ -4,8 +4,10 @@ import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.settings.EngineSettings;
 import io.shareddb.log.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Connects the engine settings to a node's events and audit log. Thread-safe. */
@@ -22,6 +24,15 @@ record EngineSettingsHost(ClusterMonitor monitor, AuditWriter audit, Function<No
     @Override
     public String nameOf(NodeId node) {
         return names.apply(node);
+    }
+
+    @Override
+    public boolean isQuorum(Set<NodeId> nodes) {
+        List<NodeId> voters = monitor.view().nodes().stream()
+                .filter(node -> Boolean.TRUE.equals(node.votes()))
+                .map(node -> new NodeId(node.memberId()))
+                .toList();
+        return voters.stream().filter(nodes::contains).count() > voters.size() / 2;
     }
 
     @Override

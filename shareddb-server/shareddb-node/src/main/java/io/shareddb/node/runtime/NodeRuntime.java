@@ -210,6 +210,7 @@ public final class NodeRuntime implements AutoCloseable {
             }
             view.onChange(role -> listenIfServing(role.state(), role.readable()));
             settings.onChange(this::applyConfig);
+            engineSettings.addListener(proxy::onEngineSettingsChanged);
             initialData = closer.register("initial data", new InitialData(config, proxy, failure::complete));
 
             management = ManagementApi.start(

@@ -5,6 +5,8 @@ import static io.shareddb.engine.mysql.variables.VariableRules.TIME_ZONE;
 
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.managed.MemoryBudget;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
@@ -200,6 +202,9 @@ public final class MySqlConfigurator implements EngineConfigurator {
                 throw new IllegalArgumentException("no value, because " + setting.refusal());
             }
             String valid = new ValueCheck(name, variable, Assignments.read(session)).validate(session, value);
+            if (VariableRules.FULL_TEXT.contains(name) && !valid.equals(setting.value())) {
+                requireNoFullTextIndex(session, setting.value());
+            }
             if (name.equals(BUFFER_POOL)) {
                 long max =
                         Math.max(MemoryBudget.systemLimit() << 20, MAX_POOL_GROWTH * Long.parseLong(setting.value()));
@@ -209,6 +214,16 @@ public final class MySqlConfigurator implements EngineConfigurator {
             }
             return name.equals(TIME_ZONE) ? current.sync.portableZone(session, valid) : valid;
         });
+    }
+
+    /** The engines restart at different times, so each would index other rows with the new value. */
+    private static void requireNoFullTextIndex(AdminSession session, String current) {
+        List<TableName> tables = Catalog.of(session).fullTextTables();
+        if (!tables.isEmpty()) {
+            throw new IllegalArgumentException(
+                    current + " while a table such as " + tables.getFirst().quoted()
+                            + " has a FULLTEXT index; drop these indexes, and create them again after the restart");
+        }
     }
 
     @Override

@@ -182,6 +182,16 @@ public final class Catalog<E extends Exception> {
                 .toList();
     }
 
+    /** Returns those of {@link #tables()} that have a full-text index. The engine opens every table. */
+    public List<TableName> fullTextTables() throws E {
+        return query(TABLE_COLUMNS + " FROM information_schema.tables WHERE table_schema NOT IN " + hiddenDatabases
+                        + " AND (table_schema, table_name) IN (SELECT DISTINCT table_schema, table_name"
+                        + " FROM information_schema.statistics WHERE index_type='FULLTEXT')")
+                .stream()
+                .map(Catalog::toTable)
+                .toList();
+    }
+
     /**
      * Returns the status of each of {@link #tables()}. This is slower, because the engine opens every table. MariaDB
      * reports no storage engine for a table that it cannot open.

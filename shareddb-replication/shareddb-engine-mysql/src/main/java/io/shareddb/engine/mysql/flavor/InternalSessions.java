@@ -12,13 +12,17 @@ public final class InternalSessions {
     /** Restores the wait for metadata locks. */
     public static final String LOCK_WAIT = "lock_wait_timeout=86400";
 
-    /** One statement for MariaDB and MySQL, which sets every variable that affects a result. */
+    /**
+     * One statement for MariaDB and MySQL, which sets every variable that affects a result. It leaves the global
+     * {@code div_precision_increment}, because MariaDB computes a stored column with the value of the session that has
+     * opened its table.
+     */
     public static final String SETUP = "SET " + NO_LIMITS
             + ", autocommit=1, completion_type='NO_CHAIN', sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'"
             + ", time_zone='+00:00', sql_safe_updates=0, sql_auto_is_null=0, sql_buffer_result=0, sql_notes=1"
             + ", foreign_key_checks=1, unique_checks=1, sql_quote_show_create=1"
             + ", explicit_defaults_for_timestamp=1, auto_increment_increment=1, auto_increment_offset=1"
-            + ", div_precision_increment=4, default_week_format=0, lc_time_names='en_US', lc_messages='en_US'"
+            + ", default_week_format=0, lc_time_names='en_US', lc_messages='en_US'"
             + ", group_concat_max_len=1048576, max_sort_length=1024, sort_buffer_size=2097152"
             + ", wait_timeout=86400, net_read_timeout=3600, net_write_timeout=3600"
             + ", " + LOCK_WAIT + ", innodb_lock_wait_timeout=50"

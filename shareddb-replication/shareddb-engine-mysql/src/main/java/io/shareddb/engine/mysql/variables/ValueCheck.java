@@ -115,7 +115,7 @@ public record ValueCheck(String name, Variable variable, Map<String, String> val
 
     private void checkNumber(String value) {
         if (!value.matches("\\d{1,18}")) {
-            throw new IllegalArgumentException("a whole number");
+            throw new IllegalArgumentException("a whole number, which may end in K, M or G");
         }
         BigDecimal number = new BigDecimal(value);
         Optional<Range> violated = variable.range()

@@ -193,4 +193,15 @@ class MySqlConfiguratorIT {
                         "dba back_log=(reset)",
                         "dba max_connect_errors=(reset)");
     }
+
+    @Test
+    void tokenSizeChangesOnlyWithoutFullTextIndexes() throws SQLException {
+        EngineSetting tokenSize = setting("innodb_ft_min_token_size");
+        assertThat(settings.validate(tokenSize, "2")).isEqualTo("2");
+
+        engine.execute("CREATE DATABASE words");
+        engine.execute("CREATE TABLE words.t (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))");
+
+        assertThatThrownBy(() -> settings.validate(tokenSize, "2")).hasMessageContaining("`words`.`t` has a FULLTEXT");
+    }
 }

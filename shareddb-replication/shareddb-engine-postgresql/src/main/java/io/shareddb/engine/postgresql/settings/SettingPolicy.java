@@ -49,6 +49,10 @@ final class SettingPolicy {
             new Minimum(40, "at least 40, because the node reserves 20 connections"),
             SHARED_BUFFERS,
             new Minimum(2048, "at least 16MB"),
+            "min_wal_size",
+            new Minimum(32, "at least 32MB, which is two WAL segments"),
+            "max_wal_size",
+            new Minimum(32, "at least 32MB, which is two WAL segments"),
             "max_slot_wal_keep_size",
             new Minimum(1024, "-1 or at least 1GB, because the leader's own slot has this bound too"));
 

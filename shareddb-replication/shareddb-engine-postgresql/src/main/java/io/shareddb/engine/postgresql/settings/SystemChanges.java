@@ -60,7 +60,7 @@ public record SystemChanges(PostgresConfigurator configurator, PostgresServer se
         Map<String, String> stored = configurator.cluster().values().cluster();
         if (statement.name().isEmpty()) {
             stored.keySet().forEach(name -> changes.put(name, Optional.empty()));
-            return changes;
+            return Map.copyOf(changes);
         }
         String name = statement.name().get();
         if (statement.value().isPresent() || !stored.containsKey(name)) {
@@ -78,7 +78,7 @@ public record SystemChanges(PostgresConfigurator configurator, PostgresServer se
     private static String sqlStateOf(Problem problem) {
         return switch (problem.status()) {
             case 400 -> "22023";
-            case 503 -> "57P03";
+            case 503 -> problem.code().equals("outcome-unknown") ? "58000" : "57P03";
             default -> "55000";
         };
     }

@@ -24,8 +24,11 @@ public interface ClusterAccess {
         return 0;
     }
 
-    /** Reads the engine's global {@code sql_mode}. The stage never fails, and is empty without a prompt answer. */
-    default CompletionStage<Optional<String>> globalSqlMode() {
+    /** The global variables that a greeting announces. */
+    record SessionDefaults(String sqlMode, boolean autocommit) {}
+
+    /** Reads the engine's global values. The stage never fails, and is empty without a prompt answer. */
+    default CompletionStage<Optional<SessionDefaults>> sessionDefaults() {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 

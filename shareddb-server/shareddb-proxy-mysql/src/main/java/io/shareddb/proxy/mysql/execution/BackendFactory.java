@@ -20,6 +20,7 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.backend.SetupScript;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.state.LoginDefaults;
@@ -360,7 +361,9 @@ final class BackendFactory {
         } else if (wanted == null) {
             session.state().adoptDefaults(found, response.status());
             if (!found.runsInitConnect()) {
-                session.engine().greeting().onSqlMode(found.sqlMode());
+                session.engine()
+                        .greeting()
+                        .onDefaults(new ClusterAccess.SessionDefaults(found.sqlMode(), found.autocommit()));
             }
         } else if (attempt.login().principal().account().identity().isPresent()
                 && !found.account().equals(wanted.account())) {

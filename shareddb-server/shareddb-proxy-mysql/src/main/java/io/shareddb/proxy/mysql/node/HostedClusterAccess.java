@@ -24,6 +24,7 @@ import io.shareddb.proxy.mysql.programs.HazardCache;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.mysql.reads.ReadTracking;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the MySQL proxy's view of the cluster from its node. Thread-safe and non-blocking. */
 final class HostedClusterAccess implements ClusterAccess {
@@ -112,10 +114,10 @@ final class HostedClusterAccess implements ClusterAccess {
     }
 
     @Override
-    public CompletionStage<Optional<String>> globalSqlMode() {
+    public CompletionStage<Optional<SessionDefaults>> sessionDefaults() {
         try {
             return CompletableFuture.supplyAsync(
-                            () -> adminDataSource().map(HostedClusterAccess::readSqlMode), sqlModeReader)
+                            () -> adminDataSource().map(HostedClusterAccess::readDefaults), sqlModeReader)
                     .orTimeout(SQL_MODE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(failure -> Optional.empty());
         } catch (RejectedExecutionException e) { // The earlier queries hang.
@@ -128,9 +130,14 @@ final class HostedClusterAccess implements ClusterAccess {
         host.runningEngine().map(MySqlProcess::of).ifPresent(engine -> engine.attributeVariableChanges(account));
     }
 
-    private static String readSqlMode(DataSource source) {
+    private static SessionDefaults readDefaults(DataSource source) {
         try (AdminSession session = AdminSession.open(source, ACCOUNT_SYNC_TIMEOUT)) {
-            return session.value("SELECT @@GLOBAL.sql_mode");
+            Map<String, @Nullable String> row = session.row(
+                            "SELECT @@GLOBAL.sql_mode AS mode, @@GLOBAL.autocommit + 0 AS commits")
+                    .orElseThrow();
+            return new SessionDefaults(
+                    AdminSession.text(row, "mode"),
+                    AdminSession.text(row, "commits").equals("1"));
         }
     }
 

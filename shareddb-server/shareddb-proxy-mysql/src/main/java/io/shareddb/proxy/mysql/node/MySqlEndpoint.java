@@ -130,4 +130,9 @@ public final class MySqlEndpoint extends AbstractEndpoint<SessionRegistry> {
         super.close();
         authExecutor.shutdownNow();
     }
+
+    /** Reports a change of global variables that no session of this proxy has made. */
+    public void onGlobalsChanged() {
+        node.engine().onGlobalsChanged();
+    }
 }

@@ -73,6 +73,11 @@ final class MySqlNodeProxy implements NodeProxy {
     }
 
     @Override
+    public void onEngineSettingsChanged() {
+        proxy.onGlobalsChanged();
+    }
+
+    @Override
     public Optional<LoginProblem> loginProblem() {
         return loginCheck.problem();
     }

@@ -145,7 +145,8 @@ final class RequestSender {
         }
         Request request = postponed == null ? batch.next() : postponed;
         postponed = null;
-        if (request != null && mode != Mode.COPYING && !batch.isComplete() && lateGate.concerns(request)) {
+        boolean isNew = systemChange == null; // A finished ALTER SYSTEM only needs its answer.
+        if (request != null && isNew && mode != Mode.COPYING && !batch.isComplete() && lateGate.concerns(request)) {
             Request admitted = lateGate.admit(request, statementOf(request), effects);
             postponed = admitted == null ? request : null;
             request = admitted;

@@ -193,9 +193,16 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
                 throw new IOException("the table of " + name + " is stored outside the data directory");
             }
             return !LOCAL_FILES.contains(name)
+                    && !isQueryLog(file)
                     && !LogTables.holdsCsvRows(file)
                     && logPrefixes.stream().noneMatch(name::startsWith);
         };
+    }
+
+    /** Recognizes the files of the general log and the slow query log, which may contain passwords. */
+    private static boolean isQueryLog(Path file) {
+        String name = file.toString();
+        return file.getNameCount() == 1 && name.endsWith(".log") && !name.startsWith("ddl");
     }
 
     /**
