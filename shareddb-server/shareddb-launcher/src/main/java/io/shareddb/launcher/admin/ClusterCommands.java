@@ -82,7 +82,8 @@ final class ClusterCommands {
                 "Restart the engines one at a time, with the leader last.",
                 "The restart applies pending settings and an installed patch release. Clients stay connected, and"
                         + " pause for one switchover. Each node waits until all others are healthy. The restart"
-                        + " continues if you end the command; 'shareddb operation cancel' stops it."
+                        + " continues if you end the command. To stop it, find its ID with 'shareddb operation list',"
+                        + " and cancel that operation. The steps that it has completed remain."
             })
     static final class Restart extends ChangeCommand {
         @Option(names = "--pending", description = "Restart only the engines with a setting that waits for a restart.")
