@@ -132,6 +132,9 @@ public abstract class HostileObjectsContract {
     /** Returns the format of the backups in which a client's text could be mistaken for a command. */
     protected abstract String backupFormat();
 
+    /** Returns the name of an engine setting that needs no restart. */
+    protected abstract String engineSetting();
+
     @Test
     void plantedCodeGainsNoRightsAndStaysPrivate() throws Exception {
         List<String> relations;
@@ -317,6 +320,7 @@ public abstract class HostileObjectsContract {
             case "storeSecret", "fluxWriteSecret" -> "{'value': 'planted_secret'}";
             case "fluxStoreSecret" -> "{'key': 'planted_key', 'value': 'planted_secret'}";
             case "changeSettings" -> "{'ALLOWED_CLIENTS': null}";
+            case "changeEngineSettings" -> "{'values': {'" + engineSetting() + "': null}}";
             case "setBackupSchedule" -> "{'at': '03:00', 'keep': 1, 'verify': false}";
             case "switchOver" -> "{'to': '" + arguments.get("nodes") + "'}";
             default -> "";

@@ -96,6 +96,11 @@ class HostileObjectsIT extends HostileObjectsContract {
     }
 
     @Override
+    protected String engineSetting() {
+        return "lock_wait_timeout";
+    }
+
+    @Override
     protected String backupFormat() {
         return "sql";
     }

@@ -96,6 +96,11 @@ class PostgresHostileObjectsIT extends HostileObjectsContract {
     }
 
     @Override
+    protected String engineSetting() {
+        return "work_mem";
+    }
+
+    @Override
     protected String backupFormat() {
         return "snapshot";
     }
