@@ -165,7 +165,7 @@ class PostgresSettingsIT {
             shareddb(first, "engine-setting", "set", "shared_buffers=8000GB", "--node", second.name());
             Repairs before = Repairs.of(second);
             second.killEngine();
-            second.await("the fallback", status -> status.toString().contains("shared_buffers, and uses the last"));
+            second.await("the fallback", status -> status.toString().contains("shared_buffers, and was started"));
             notes.add(first, "lowered");
             notes.assertEverywhere("raised", "lowered");
             assertThat(Repairs.of(second).since(before)).isEqualTo(Repairs.NONE);
