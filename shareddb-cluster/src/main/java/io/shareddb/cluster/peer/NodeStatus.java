@@ -220,10 +220,12 @@ public record NodeStatus(
     public NodeStatus withAddedReason(String addition) {
         return copy(
                 reason.isEmpty() || addition.isEmpty() ? reason + addition : reason + "; " + addition,
+                readable,
                 disk,
                 conditions,
                 leaderPriority,
-                links);
+                links,
+                restart);
     }
 
     /**
@@ -232,7 +234,7 @@ public record NodeStatus(
     public NodeStatus withCondition(Condition condition, String detail) {
         Set<Condition> all = EnumSet.of(condition);
         all.addAll(conditions);
-        return copy(reason, disk, all, leaderPriority, links).withAddedReason(condition.text() + detail);
+        return copy(reason, readable, disk, all, leaderPriority, links, restart).withAddedReason(condition.text() + detail);
     }
 
     /** Returns a copy that needs an administrator, or this status if {@code warning} is empty. */
@@ -247,29 +249,12 @@ public record NodeStatus(
 
     /** Returns a copy for a node whose engine serves no reads. */
     public NodeStatus withoutReads() {
-        return new NodeStatus(
-                state,
-                reason,
-                epoch,
-                leader,
-                writable,
-                false,
-                committedSeq,
-                appliedSeq,
-                lagSeconds,
-                operatorPid,
-                engine,
-                disk,
-                copyPercent,
-                conditions,
-                leaderPriority,
-                links,
-                restart);
+        return copy(reason, false, disk, conditions, leaderPriority, links, restart);
     }
 
     /** Returns a copy of this status with the given disk status. */
     public NodeStatus withDisk(DiskStatus diskStatus) {
-        return copy(reason, diskStatus, conditions, leaderPriority, links);
+        return copy(reason, readable, diskStatus, conditions, leaderPriority, links, restart);
     }
 
     /** Returns a copy for comparisons that ignore the free disk space, which other programs change all the time. */
@@ -278,47 +263,32 @@ public record NodeStatus(
     }
 
     public NodeStatus withLeaderPriority(int priority) {
-        return copy(reason, disk, conditions, priority, links);
+        return copy(reason, readable, disk, conditions, priority, links, restart);
     }
 
     public NodeStatus withLinks(Links newLinks) {
-        return copy(reason, disk, conditions, leaderPriority, newLinks);
+        return copy(reason, readable, disk, conditions, leaderPriority, newLinks, restart);
     }
 
     public NodeStatus withRestart(RestartStatus newRestart) {
-        return new NodeStatus(
-                state,
-                reason,
-                epoch,
-                leader,
-                writable,
-                readable,
-                committedSeq,
-                appliedSeq,
-                lagSeconds,
-                operatorPid,
-                engine,
-                disk,
-                copyPercent,
-                conditions,
-                leaderPriority,
-                links,
-                newRestart);
+        return copy(reason, readable, disk, conditions, leaderPriority, links, newRestart);
     }
 
     private NodeStatus copy(
             String newReason,
+            boolean newReadable,
             @Nullable DiskStatus newDisk,
             Set<Condition> newConditions,
             int priority,
-            @Nullable Links newLinks) {
+            @Nullable Links newLinks,
+            @Nullable RestartStatus newRestart) {
         return new NodeStatus(
                 state,
                 newReason,
                 epoch,
                 leader,
                 writable,
-                readable,
+                newReadable,
                 committedSeq,
                 appliedSeq,
                 lagSeconds,
@@ -329,7 +299,7 @@ public record NodeStatus(
                 newConditions,
                 priority,
                 newLinks,
-                restart);
+                newRestart);
     }
 
     /**

@@ -22,8 +22,11 @@ import org.slf4j.LoggerFactory;
 public final class LeaderReturn {
     private static final Logger log = LoggerFactory.getLogger(LeaderReturn.class);
 
-    /** A voter that has restarted as a replica can win an election, and then yields to any full node. */
-    private static final int REPLICA_PRIORITY = -1;
+    /**
+     * The priority of a node that has won an election, but yields to any ready full node: a voter that has restarted as
+     * a replica, or a node whose engine refuses the cluster's value of a setting that affects results.
+     */
+    private static final int YIELDING_PRIORITY = -1;
 
     private final PolicyContext node;
     private final MemberDirectory directory;
@@ -68,11 +71,13 @@ public final class LeaderReturn {
 
     private NodeStatus rankedStatus() {
         boolean replica = directory.member(node.selfId()).orElseThrow().kind() == NodeKind.REPLICA;
-        return replica ? status.get().withLeaderPriority(REPLICA_PRIORITY) : status.get();
+        NodeStatus own = status.get();
+        boolean yields = replica || own.conditions().contains(NodeStatus.Condition.SETTING_REFUSED);
+        return yields ? own.withLeaderPriority(YIELDING_PRIORITY) : own;
     }
 
     private void switchOverTo(NodeId to) {
-        log.info("{} switches over to {}, which has an older engine or a higher LEADER_PRIORITY", node.selfId(), to);
+        log.info("{} switches over to {}, which is the preferred leader", node.selfId(), to);
         node.role().transferLeadership(Optional.of(to), false);
     }
 }

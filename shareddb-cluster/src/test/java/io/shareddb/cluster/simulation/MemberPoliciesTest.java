@@ -109,6 +109,18 @@ class MemberPoliciesTest {
     }
 
     @Test
+    void leaderThatRefusesASettingYieldsToTheNodeThatHasIt() {
+        run(() -> {
+            ModelNode able = follower(1);
+            follower(0).conditions().refusesSetting = true;
+
+            leader().conditions().refusesSetting = true;
+
+            await(() -> leads(able));
+        });
+    }
+
+    @Test
     void newNodeVotesOnlyAfterTheLeadersEngineListsIt() {
         nodes.forEach(node -> node.conditions().recordsVoters = true);
         run(() -> {

@@ -573,7 +573,8 @@ final class ModelNode {
         }
 
         private NodeStatus rankedStatus() {
-            return status.status().withLeaderPriority(conditions.leaderPriority);
+            NodeStatus ranked = status.status().withLeaderPriority(conditions.leaderPriority);
+            return conditions.refusesSetting ? ranked.withCondition(NodeStatus.Condition.SETTING_REFUSED, "") : ranked;
         }
 
         private NodeStatus fullStatus() {

@@ -12,6 +12,7 @@ final class NodeConditions implements NodeDisk {
     boolean diskFull;
     Optional<String> diskFailure = Optional.empty();
     int leaderPriority;
+    boolean refusesSetting;
 
     /** Whether the node records the voters on its engine, as a node with an external engine does. */
     boolean recordsVoters;

@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.settings;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.settings.EngineConfigurator;
@@ -18,8 +20,9 @@ import java.util.stream.Collectors;
  * @param values the new values under the engine's own names; an empty one resets a setting
  * @param node the name of the only node that changes, or {@link StoredValues#ALL_NODES}
  * @param needRestart the settings that the engines read only when they start
+ * @param warnings the consequences that a user may not expect
  */
-public record EngineChange(Map<String, Optional<String>> values, String node, Set<String> needRestart) {
+public record EngineChange(Map<String, Optional<String>> values, String node, Set<String> needRestart, List<String> warnings) {
 
     /** The longest value, in characters. A value can end up on the engine's command line. */
     private static final int MAX_VALUE_LENGTH = 4096;
@@ -34,6 +37,7 @@ public record EngineChange(Map<String, Optional<String>> values, String node, Se
             EngineConfigurator engine, Map<String, Optional<String>> values, String node, Set<String> stored) {
         Map<String, Optional<String>> valid = new LinkedHashMap<>();
         Set<String> needRestart = new LinkedHashSet<>();
+        List<String> warnings = new ArrayList<>();
         values.forEach((name, value) -> {
             Optional<EngineSetting> found = engine.find(name);
             String ownName = found.map(EngineSetting::name).orElse(name);
@@ -42,12 +46,13 @@ public record EngineChange(Map<String, Optional<String>> values, String node, Se
             } else {
                 EngineSetting setting = requireChangeable(name, found, node);
                 valid.put(ownName, value.map(text -> validate(engine, setting, text)));
+                value.flatMap(_ -> engine.caution(setting)).ifPresent(warnings::add);
             }
             if (found.filter(EngineSetting::needsRestart).isPresent()) {
                 needRestart.add(ownName);
             }
         });
-        return new EngineChange(valid, node, needRestart);
+        return new EngineChange(valid, node, needRestart, warnings);
     }
 
     private static EngineSetting requireChangeable(String name, Optional<EngineSetting> found, String node) {

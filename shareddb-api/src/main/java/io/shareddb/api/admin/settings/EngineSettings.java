@@ -50,8 +50,9 @@ public final class EngineSettings implements ClusterSettings {
      * Engine settings with their state on all nodes.
      *
      * @param missing the nodes that did not answer; they receive each change when they return
+     * @param warnings the consequences of a change that a user may not expect
      */
-    public record Listing(List<EngineSettingView> items, List<String> missing) {}
+    public record Listing(List<EngineSettingView> items, List<String> missing, List<String> warnings) {}
 
     private final LocalEngineSettings local;
     private final EngineSettingsSync sync;
@@ -98,7 +99,7 @@ public final class EngineSettings implements ClusterSettings {
             engine.list().stream()
                     .filter(setting -> setting.refusal().isEmpty() || configured.containsKey(setting.name()))
                     .forEach(setting -> settings.put(setting.name(), setting));
-            return describe(List.copyOf(settings.values()), reports);
+            return describe(List.copyOf(settings.values()), reports, List.of());
         });
     }
 
@@ -107,7 +108,7 @@ public final class EngineSettings implements ClusterSettings {
         return new EngineSetting(name, "", "The engine does not have this setting.", Effect.OTHER, false, "");
     }
 
-    private Listing describe(List<EngineSetting> settings, Map<NodeId, Optional<EngineReport>> peers) {
+    private Listing describe(List<EngineSetting> settings, Map<NodeId, Optional<EngineReport>> peers, List<String> warnings) {
         Map<NodeId, Optional<EngineReport>> reports = new HashMap<>(peers);
         reports.put(host.localId(), Optional.of(local.report()));
         SortedMap<String, EngineValues> engines = new TreeMap<>();
@@ -124,7 +125,7 @@ public final class EngineSettings implements ClusterSettings {
                 .map(setting -> EngineSettingView.of(
                         setting, configured.get(setting.name()), stored.nodeValues(setting.name()), engines))
                 .toList();
-        return new Listing(views, missing.stream().sorted().toList());
+        return new Listing(views, missing.stream().sorted().toList(), warnings);
     }
 
     /** Returns whether {@code node} has a value of its own. It may have left the cluster. Does not block. */
@@ -160,7 +161,7 @@ public final class EngineSettings implements ClusterSettings {
             List<EngineSetting> settings = change.values().keySet().stream()
                     .map(name -> engine.find(name).orElseGet(() -> unknown(name)))
                     .toList();
-            return describe(settings, reports);
+            return describe(settings, reports, change.warnings());
         });
     }
 
@@ -216,7 +217,7 @@ public final class EngineSettings implements ClusterSettings {
 
     @Override
     public void audit(Map<String, Optional<String>> values, String author) {
-        host.recordEvent(new EngineChange(values, StoredValues.ALL_NODES, Set.of()).describe(), author);
+        host.recordEvent(new EngineChange(values, StoredValues.ALL_NODES, Set.of(), List.of()).describe(), author);
         host.audit(values, author);
         sync.wake();
     }

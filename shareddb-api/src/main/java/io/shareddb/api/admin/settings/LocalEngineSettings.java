@@ -219,6 +219,11 @@ public final class LocalEngineSettings {
         listeners.forEach(Runnable::run);
     }
 
+    /** Returns whether the engine cannot take the cluster's value of a setting that affects results. */
+    public boolean refusesDecisive() {
+        return verdict.refusesDecisive();
+    }
+
     /** Returns the role that the proxy must act on. This method is cheap enough to call for each statement. */
     public RoleView restrict(RoleView view) {
         if (!view.readable() || (isCompared() && !verdict.bansReads()) || target.isEmpty() || !follows(view.leader())) {

@@ -89,6 +89,7 @@ public record EngineSettingsEndpoints(EngineSettings settings, ClusterMonitor mo
                 checks.ok(change.describe(name) + ", effective immediately.");
             }
         }
+        change.warnings().forEach(checks::warn);
         monitor.view().nodes().stream()
                 .filter(node -> !node.reachable())
                 .forEach(node -> checks.warn(node.id() + " is unreachable, and receives the change when it returns."));

@@ -64,6 +64,11 @@ public interface EngineConfigurator {
      */
     String validate(EngineSetting setting, String value);
 
+    /** Returns a sentence about a consequence of a new value that a user may not expect. Does not block. */
+    default Optional<String> caution(EngineSetting setting) {
+        return Optional.empty();
+    }
+
     /**
      * Gives the running engine those values that need no restart, and resets the settings that are no longer among
      * them. Refuses a value that {@link #find} would refuse, because values also come from backups. The node calls this

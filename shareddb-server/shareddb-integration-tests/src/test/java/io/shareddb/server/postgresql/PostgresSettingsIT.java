@@ -53,6 +53,9 @@ class PostgresSettingsIT {
                 }
             }
             checkPendingRestart(cluster);
+            checkSerializableDefault(cluster);
+            assertThat(shareddb(cluster.leader(), "engine-setting", "set", "max_prepared_transactions=5", "--dry-run"))
+                    .contains("cannot be lowered");
             checkPrivileges(cluster);
             checkSlowLog(cluster);
             try (Connection reader = cluster.leader().connect(DATABASE, READ_ONLY)) {
@@ -99,6 +102,16 @@ class PostgresSettingsIT {
         admin.rollback();
         admin.setAutoCommit(true);
         assertThat(Sql.value(admin, "SHOW work_mem")).isNotEqualTo("9MB");
+    }
+
+    private static void checkSerializableDefault(TestCluster cluster) throws SQLException {
+        try (Connection reader = cluster.follower().connect(DATABASE, READ_ONLY)) {
+            assertThat(Sql.value(reader, "SELECT count(*) > 0 FROM pg_class")).isEqualTo("t");
+            cluster.leader().execute("ALTER SYSTEM SET default_transaction_isolation = serializable");
+            assertThat(Sql.value(reader, "SELECT count(*) > 0 FROM pg_class")).isEqualTo("t");
+            assertEverywhere(cluster, "SELECT current_setting('transaction_isolation')", "serializable");
+            cluster.leader().execute("ALTER SYSTEM RESET default_transaction_isolation");
+        }
     }
 
     private static void checkPendingRestart(TestCluster cluster) throws SQLException {

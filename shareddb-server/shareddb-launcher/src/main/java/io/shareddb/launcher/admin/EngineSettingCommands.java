@@ -73,6 +73,7 @@ final class EngineSettingCommands {
             lines.add("No answer from " + ValueFormats.list(result.path("missing"))
                     + ". A node receives the change when it reconnects.");
         }
+        result.path("warnings").forEach(warning -> lines.add(warning.asText()));
         if (pending) {
             lines.add("To apply the pending settings, run: shareddb cluster restart --pending");
         }

@@ -24,7 +24,7 @@ public final class ExitCodes {
         public static final String NOT_READY = "4:The cluster or the node was not ready within the time limit.";
         public static final String NODE_FAILED = "5:The node stopped because of a failure. Its log gives the cause.";
         public static final String UNREACHABLE = "6:No node is reachable, or the cluster has no leader.";
-        public static final String REFUSED = "7:The request was refused or cancelled, and nothing changed.";
+        public static final String REFUSED = "7:The request was refused and changed nothing, or was cancelled.";
         public static final String NOT_ALLOWED = "8:The credentials are missing or wrong, or access is denied.";
         public static final String CHECK_FAILED = "9:A check found a problem, or could not examine everything.";
         public static final String SIGNAL = "130, 143:Ctrl-C (130) or SIGTERM (143) ended the command.";

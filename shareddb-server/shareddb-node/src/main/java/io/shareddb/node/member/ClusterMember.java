@@ -248,7 +248,10 @@ public final class ClusterMember implements AutoCloseable {
 
     private LeaderReturn newLeaderReturn(PolicyContext context) {
         Duration delay = node.config().cluster().leaderReturnDelay();
-        return new LeaderReturn(context, directory, this::rankedStatus, log.raft()::followersInSync, delay);
+        Supplier<NodeStatus> own = () -> node.refusesSetting().getAsBoolean()
+                ? rankedStatus().withCondition(NodeStatus.Condition.SETTING_REFUSED, "")
+                : rankedStatus();
+        return new LeaderReturn(context, directory, own, log.raft()::followersInSync, delay);
     }
 
     private RollingRestart newRollingRestart() {

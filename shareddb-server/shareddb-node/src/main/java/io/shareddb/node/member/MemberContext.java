@@ -1,5 +1,6 @@
 package io.shareddb.node.member;
 
+import java.util.function.BooleanSupplier;
 import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.LocalNode;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
  *
  * @param engine the engine, which is closed with the member; empty for a witness
  * @param clients the client sessions that use this engine
+ * @param refusesSetting tells whether the engine refuses a value that affects results; must not block
  * @param onFailure receives the cause if the log fails permanently; called on any thread, and must not block
  */
 public record MemberContext(
@@ -41,6 +43,7 @@ public record MemberContext(
         SharedPort port,
         Optional<EngineProcess> engine,
         Clients clients,
+        BooleanSupplier refusesSetting,
         IdleDetector idleDetector,
         Consumer<Throwable> onFailure) {
     private static final int HEARTBEATS_PER_TIMEOUT = 5;

@@ -448,6 +448,7 @@ public final class NodeRuntime implements AutoCloseable {
                     clusterPort,
                     engine,
                     proxy.endpoint(),
+                    engineSettings::refusesDecisive,
                     management.monitor().idleDetector(),
                     failure::complete);
             ClusterMember joined = new ClusterMember(context, memberResources);

@@ -38,7 +38,7 @@ components:
   schemas:
     EngineSettings:
       type: object
-      required: [items, missing]
+      required: [items, missing, warnings]
       properties:
         items:
           type: array
@@ -62,4 +62,5 @@ components:
                 description: The values in effect that differ from the leader's, if the setting is configured or affects results.
               pendingRestart: {type: array, items: {type: string}, description: The nodes on which a restart changes the value.}
               refused: {type: object, additionalProperties: {type: string}, description: The reason of each node that cannot take the value.}
+        warnings: {type: array, items: {type: string}, description: The consequences of a change that may be unexpected.}
         missing: {type: array, items: {type: string}, description: "Nodes that did not answer, and receive each change when they return."}

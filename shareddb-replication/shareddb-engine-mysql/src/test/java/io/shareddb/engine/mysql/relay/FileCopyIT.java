@@ -274,13 +274,19 @@ class FileCopyIT {
     void logTablesArriveEmptyAndUsable() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
-            String enableLogs = "SET GLOBAL log_output='TABLE', general_log=1, slow_query_log=1, long_query_time=0";
+            String enableLogs =
+ "SET GLOBAL log_output='TABLE,FILE', general_log=1, slow_query_log=1, long_query_time=0";
             leader.execute(enableLogs);
             createSchema(leader);
 
             TestEngine target = fixture.engine(directory.resolve("c"));
             load(target, copyWhile(leader, () -> {}));
 
+            for (String variable : List.of("general_log_file", "slow_query_log_file")) {
+                String file = leader.queryValue("SELECT @@GLOBAL." + variable);
+                assertThat(directory.resolve("a/data").resolve(file)).isNotEmptyFile();
+                assertThat(directory.resolve("c/data").resolve(file)).doesNotExist();
+            }
             List<String> tables = List.of("mysql.general_log", "mysql.slow_log");
             for (String table : tables) {
                 assertThat(leader.queryValue("SELECT COUNT(*) FROM " + table)).isNotEqualTo("0");

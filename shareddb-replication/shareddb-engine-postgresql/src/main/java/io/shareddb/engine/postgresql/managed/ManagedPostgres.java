@@ -276,6 +276,11 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     }
 
     @Override
+    public boolean defaultsToSerializable() {
+        return server().filter(running -> running.configurationFile().defaultsToSerializable()).isPresent();
+    }
+
+    @Override
     public int sessionLimit() {
         RunningServer running = server().orElse(null);
         return running == null

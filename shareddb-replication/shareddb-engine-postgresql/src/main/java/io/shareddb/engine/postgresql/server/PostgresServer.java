@@ -51,6 +51,11 @@ public interface PostgresServer {
     /** Returns the number of sessions that the engine accepts in addition to the operator's own. */
     int sessionLimit();
 
+    /** Returns whether transactions are serializable by default, which a standby cannot provide. */
+    default boolean defaultsToSerializable() {
+        return false;
+    }
+
     /**
      * Borrows a pooled connection of {@link #OPERATOR_ROLE} to {@link #METADATA_DATABASE}, for short statements.
      * Blocks. The caller closes the connection.

@@ -75,6 +75,11 @@ public final class ConfigurationFile {
         return sessionLimit;
     }
 
+    /** Returns whether the loaded {@code default_transaction_isolation} is serializable. */
+    public boolean defaultsToSerializable() {
+        return "serializable".equalsIgnoreCase(loaded.get("default_transaction_isolation"));
+    }
+
     NodeConfiguration configuration() {
         return configuration;
     }

@@ -159,6 +159,13 @@ public final class PostgresConfigurator implements EngineConfigurator {
     }
 
     @Override
+    public Optional<String> caution(EngineSetting setting) {
+        return Optional.of(setting.name())
+                .filter(name -> ControlFile.LIMITS.contains(name) && !name.equals(SettingPolicy.MAX_CONNECTIONS))
+                .map(name -> name + " cannot be lowered or reset once a leader has started with the new value.");
+    }
+
+    @Override
     public synchronized Outcome apply(Values values) {
         return call(server -> {
             ConfigurationFile file = server.configurationFile();

@@ -59,7 +59,12 @@ final class Dispatch implements Router.RoutingContext {
         this.node = session.node();
         this.batch = batch;
         this.gate = ReadGate.of(session, batch);
-        this.prefersStandby = session.principal().isReadOnly() && !dumpsExactly();
+        this.prefersStandby = session.principal().isReadOnly() && !dumpsExactly() && !needsSerializable();
+    }
+
+    /** Returns whether a standby would refuse the next transaction, and the session can leave that standby. */
+    private boolean needsSerializable() {
+        return node.engine().server().filter(PostgresServer::defaultsToSerializable).isPresent() && !isBoundToStandby();
     }
 
     /** Returns whether the client is {@code pg_dump}, which will read all sequences in one long transaction. */

@@ -20,7 +20,7 @@ import { PagedTable } from './paged-table.js';
  * @property {string[]} pendingRestart
  * @property {Record<string, string>} refused
  */
-/** @typedef {{ items: Setting[], missing: string[] }} Listing */
+/** @typedef {{ items: Setting[], missing: string[], warnings: string[] }} Listing */
 /** @typedef {{ value: string, node: string }} Values `node` is empty for all nodes */
 /** @typedef {{ values: Values, set: (changes: Partial<Values>) => void }} FormProps */
 /** @typedef {import('../../components/form.js').InputEvent} InputEvent */
@@ -64,12 +64,12 @@ const NodeField = ({ values, set, nodes }) => html`<${Field} label="Applies to" 
  * @param {Listing} result
  * @param {string} participle
  */
-function report({ items: [{ name, pendingRestart, refused }], missing }, participle) {
+function report({ items: [{ name, pendingRestart, refused }], missing, warnings }, participle) {
   const sentences = [`${name} was ${participle}`];
   if (pendingRestart.length) sentences.push('It takes effect when the engines restart');
   if (Object.keys(refused).length) sentences.push(`Refused by ${Object.keys(refused).join(', ')}`);
   if (missing.length) sentences.push(`No answer from ${missing.join(', ')}`);
-  notify(sentences.join('. '));
+  notify([`${sentences.join('. ')}.`, ...warnings].join(' '));
 }
 
 /** @param {{ listing: Listing, nodes: string[], reload: () => void }} props */
