@@ -234,7 +234,8 @@ public record NodeStatus(
     public NodeStatus withCondition(Condition condition, String detail) {
         Set<Condition> all = EnumSet.of(condition);
         all.addAll(conditions);
-        return copy(reason, readable, disk, all, leaderPriority, links, restart).withAddedReason(condition.text() + detail);
+        return copy(reason, readable, disk, all, leaderPriority, links, restart)
+                .withAddedReason(condition.text() + detail);
     }
 
     /** Returns a copy that needs an administrator, or this status if {@code warning} is empty. */

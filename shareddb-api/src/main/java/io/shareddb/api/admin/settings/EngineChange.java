@@ -1,14 +1,14 @@
 package io.shareddb.api.admin.settings;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.settings.EngineConfigurator;
 import io.shareddb.engine.settings.EngineSetting;
 import io.shareddb.engine.settings.EngineSetting.Effect;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
  * @param needRestart the settings that the engines read only when they start
  * @param warnings the consequences that a user may not expect
  */
-public record EngineChange(Map<String, Optional<String>> values, String node, Set<String> needRestart, List<String> warnings) {
+public record EngineChange(
+        Map<String, Optional<String>> values, String node, Set<String> needRestart, List<String> warnings) {
 
     /** The longest value, in characters. A value can end up on the engine's command line. */
     private static final int MAX_VALUE_LENGTH = 4096;

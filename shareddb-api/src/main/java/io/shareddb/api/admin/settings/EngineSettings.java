@@ -108,7 +108,8 @@ public final class EngineSettings implements ClusterSettings {
         return new EngineSetting(name, "", "The engine does not have this setting.", Effect.OTHER, false, "");
     }
 
-    private Listing describe(List<EngineSetting> settings, Map<NodeId, Optional<EngineReport>> peers, List<String> warnings) {
+    private Listing describe(
+            List<EngineSetting> settings, Map<NodeId, Optional<EngineReport>> peers, List<String> warnings) {
         Map<NodeId, Optional<EngineReport>> reports = new HashMap<>(peers);
         reports.put(host.localId(), Optional.of(local.report()));
         SortedMap<String, EngineValues> engines = new TreeMap<>();

@@ -275,7 +275,7 @@ class FileCopyIT {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             String enableLogs =
- "SET GLOBAL log_output='TABLE,FILE', general_log=1, slow_query_log=1, long_query_time=0";
+                    "SET GLOBAL log_output='TABLE,FILE', general_log=1, slow_query_log=1, long_query_time=0";
             leader.execute(enableLogs);
             createSchema(leader);
 

@@ -277,7 +277,8 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
 
     @Override
     public boolean defaultsToSerializable() {
-        return server().filter(running -> running.configurationFile().defaultsToSerializable()).isPresent();
+        return server().filter(running -> running.configurationFile().defaultsToSerializable())
+                .isPresent();
     }
 
     @Override

@@ -64,7 +64,11 @@ final class Dispatch implements Router.RoutingContext {
 
     /** Returns whether a standby would refuse the next transaction, and the session can leave that standby. */
     private boolean needsSerializable() {
-        return node.engine().server().filter(PostgresServer::defaultsToSerializable).isPresent() && !isBoundToStandby();
+        return node.engine()
+                        .server()
+                        .filter(PostgresServer::defaultsToSerializable)
+                        .isPresent()
+                && !isBoundToStandby();
     }
 
     /** Returns whether the client is {@code pg_dump}, which will read all sequences in one long transaction. */
