@@ -105,13 +105,17 @@ class PostgresSettingsIT {
     }
 
     private static void checkSerializableDefault(TestCluster cluster) throws SQLException {
+        String isolation = "SELECT current_setting('transaction_isolation')";
         try (Connection reader = cluster.follower().connect(DATABASE, READ_ONLY)) {
             assertThat(Sql.value(reader, "SELECT count(*) > 0 FROM pg_class")).isEqualTo("t");
             cluster.leader().execute("ALTER SYSTEM SET default_transaction_isolation = serializable");
             assertThat(Sql.value(reader, "SELECT count(*) > 0 FROM pg_class")).isEqualTo("t");
-            assertEverywhere(cluster, "SELECT current_setting('transaction_isolation')", "serializable");
-            cluster.leader().execute("ALTER SYSTEM RESET default_transaction_isolation");
         }
+        try (Connection reader = cluster.follower().connect(DATABASE, READ_ONLY)) {
+            assertThat(Sql.value(reader, isolation)).isEqualTo("serializable");
+        }
+        cluster.leader().execute("ALTER SYSTEM RESET default_transaction_isolation");
+        assertEverywhere(cluster, isolation, "read committed");
     }
 
     private static void checkPendingRestart(TestCluster cluster) throws SQLException {
