@@ -42,20 +42,23 @@ function DiskUse({ nodes }) {
         columns=${[
           ['Node'],
           ['Parts', 'wide'],
-          ...DISK_PARTS.map(([label, , color]) => [label, `number disk-part ${color}`]),
+          ...DISK_PARTS.map(([label, , color]) => [label, `number wide disk-part ${color}`]),
           ['Total', 'number'],
           ['Free', 'number'],
           ['Measured', 'wide'],
         ]}>
       ${nodes.map(({ id, disk }) => html`<tr key=${id}>
-        <th scope="row">${id}</th>
+        <th scope="row">
+          ${id}
+          ${DISK_PARTS.map(([label, field]) => html`<small key=${field} class="narrow">${label}: ${bytes(disk?.[field])}</small>`)}
+        </th>
         <td class="wide">
           ${disk?.measuredAt && html`<span class="disk-usage parts" aria-hidden="true"><span class="bar">
             ${DISK_PARTS.map(([, field, color]) => html`<i key=${field} class=${color}
               style=${barWidth(disk[field], largest)} />`)}
           </span></span>`}
         </td>
-        ${DISK_PARTS.map(([, field]) => html`<td key=${field} class="number">${bytes(disk?.[field])}</td>`)}
+        ${DISK_PARTS.map(([, field]) => html`<td key=${field} class="number wide">${bytes(disk?.[field])}</td>`)}
         <td class="number"><strong>${bytes(disk?.usedBytes)}</strong></td>
         <td class="number">${bytes(disk?.freeBytes)}</td>
         <td class="wide">${disk?.measuredAt ? html`<${TimeAgo} at=${disk.measuredAt} />` : '–'}</td>

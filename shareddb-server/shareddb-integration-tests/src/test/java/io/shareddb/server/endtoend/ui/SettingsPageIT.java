@@ -298,4 +298,39 @@ class SettingsPageIT {
         browser.awaitText(variable + " was reset");
         assertThat(queryValue(cluster, query)).isEqualTo(before);
     }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void pendingEngineSettingIsAppliedByARestartThatOutlastsAReload(TestCluster cluster, Browser browser)
+            throws Exception {
+        TestNode node = cluster.follower();
+        open(browser, node, "settings?view=engine");
+        browser.field("Find a setting").fill("back_log");
+        browser.button("Change back_log").click();
+        browser.field("Value").fill("77");
+        browser.confirm("Save");
+        browser.awaitText("Pending restart on node1, node2, node3");
+        browser.page().reload();
+        browser.awaitText("Pending restart on node1, node2, node3");
+        browser.checkAppearance("settings-pending");
+
+        browser.open(Browser.baseUrl(node) + "nodes");
+        browser.button("Restart engines").click();
+        browser.confirm("Restart");
+        browser.awaitText("The operation continues");
+        browser.page().reload();
+        browser.checkAppearance("nodes-restart");
+
+        Poll.until(
+                "the restart has ended",
+                TIMEOUT,
+                () -> api(cluster)
+                        .get("/v1/operations")
+                        .json()
+                        .path("items")
+                        .valueStream()
+                        .anyMatch(operation -> operation.path("kind").asText().equals("restart")
+                                && operation.path("state").asText().equals("done")));
+        assertThat(queryValue(cluster, "SELECT @@GLOBAL.back_log")).isEqualTo("77");
+    }
 }
