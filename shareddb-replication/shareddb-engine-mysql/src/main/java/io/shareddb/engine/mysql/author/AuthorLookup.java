@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The statement's session waits for the capture's acknowledgement, so the process list still shows its effective
  * user, which is the definer within a routine or an event. MySQL also shows the session's variables. MariaDB does not,
- * so the proxy writes them into a {@code SET STATEMENT} prefix.
+ * so the proxy writes them into a {@code SET STATEMENT} prefix. The log also gets the user's privileges, because the
+ * engine of a replay lacks the accounts.
  */
 public final class AuthorLookup implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuthorLookup.class);
@@ -46,6 +47,7 @@ public final class AuthorLookup implements AutoCloseable {
     private final DataSource engine;
     private final boolean mariaDb;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.factory("ddl-author"));
+    private final AccountReader accounts;
     private @Nullable AdminSession connection; // Confined to the thread.
 
     /** A row of the process list. */
@@ -56,6 +58,7 @@ public final class AuthorLookup implements AutoCloseable {
     public AuthorLookup(DataSource engine, boolean mariaDb) {
         this.engine = engine;
         this.mariaDb = mariaDb;
+        this.accounts = new AccountReader(engine);
     }
 
     /**
@@ -94,6 +97,7 @@ public final class AuthorLookup implements AutoCloseable {
     public void close() {
         if (!thread.isShutdown()) {
             thread.execute(this::disconnect);
+            thread.execute(accounts::close);
             thread.shutdown();
         }
     }
@@ -173,12 +177,22 @@ public final class AuthorLookup implements AutoCloseable {
             return context(statement, head, Session.UNKNOWN, statedSettings(head));
         }
         Session author = found.getFirst();
-        boolean reads = readsSettings(statement, head);
-        return context(
-                statement,
-                head,
-                author,
-                reads ? MySqlSessionSettings.read(session, author.id()) : statedSettings(head));
+        Map<DdlSetting, String> settings = readsSettings(statement, head)
+                ? accounts.read(session, author.id(), reader -> MySqlSessionSettings.read(reader, author.id()))
+                        .orElse(Map.of())
+                : statedSettings(head);
+        return context(statement, head, author, settings)
+                .map(_ -> new DdlContext(author.user(), settings, grantsOf(author, head, session)));
+    }
+
+    /** A change of privileges holds the lock on the accounts itself, and no replay without accounts applies it. */
+    private List<String> grantsOf(Session author, DdlHead head, AdminSession session) {
+        if (head.changesPrivileges()) {
+            return List.of();
+        }
+        return accounts.read(session, author.id(), reader -> Privileges.of(author.user(), reader))
+                .flatMap(privileges -> privileges.map(Privileges::toLines))
+                .orElse(List.of());
     }
 
     /** Returns the sessions that run the statement. A {@code KILL} ends the wait, so a session may have moved on. */

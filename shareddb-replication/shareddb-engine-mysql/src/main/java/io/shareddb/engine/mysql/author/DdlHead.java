@@ -61,6 +61,10 @@ record DdlHead(
         return verb.equals(expectedVerb) && kind.equals(expectedKind);
     }
 
+    boolean changesPrivileges() {
+        return verb.equals("GRANT") || verb.equals("REVOKE");
+    }
+
     boolean definesView() {
         return is("CREATE", "VIEW") || is("ALTER", "VIEW");
     }

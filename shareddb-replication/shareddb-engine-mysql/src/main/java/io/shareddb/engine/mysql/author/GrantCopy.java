@@ -18,6 +18,7 @@ record GrantCopy(BulkConnection connection, String account) {
     void copy(Privileges privileges) throws IOException {
         for (Grant grant : privileges.grants()) {
             if (grant.revoke()) {
+                connection.execute("SET GLOBAL partial_revokes=ON"); // The engine of a replay may have it off.
                 connection.execute(grant.toSql(account));
             } else if (!tryGrant(grant)) {
                 copyInParts(grant, privileges);

@@ -81,7 +81,7 @@ record LoggedStatement(ByteBuf event, boolean truncated, boolean mariaDb) {
     /** Returns the user name of the account that has granted or revoked privileges, which the engines log. */
     Optional<String> grantor(DdlHead head) {
         int offset = QueryEvent.findStatus(event, INVOKER);
-        if (offset < 0 || !(head.verb().equals("GRANT") || head.verb().equals("REVOKE"))) {
+        if (offset < 0 || !head.changesPrivileges()) {
             return Optional.empty();
         }
         return Optional.of(event.toString(offset + 1, event.getUnsignedByte(offset), StandardCharsets.UTF_8));

@@ -130,10 +130,42 @@ record Privileges(List<Grant> grants) {
         return lines;
     }
 
+    /** Reads the result of {@link #toLines}. Returns empty if there are no lines. */
+    static Optional<Privileges> ofLines(List<String> lines) {
+        List<Grant> grants = new ArrayList<>();
+        lines.forEach(line -> GrantLine.read(line, grants::add, _ -> {}));
+        return lines.isEmpty() ? Optional.empty() : Optional.of(new Privileges(grants));
+    }
+
+    /** Returns these privileges in the syntax of {@code SHOW GRANTS}, without roles and passwords. */
+    List<String> toLines() {
+        return (isAdministrator() ? UNLIMITED : this)
+                .grants().stream().map(grant -> grant.toSql("a")).distinct().toList();
+    }
+
     /** Returns whether these privileges already give access to everything. */
     boolean isAdministrator() {
         return grants.stream().noneMatch(Grant::revoke)
                 && grants.stream().anyMatch(grant -> grant.database().isEmpty() && grant.hasAny(ADMINISTRATION));
+    }
+
+    /** Returns whether a copy of these privileges stays exact while objects come and go, and blocks no setting. */
+    boolean isIndependentOfObjects() {
+        return isAdministrator()
+                || grants.stream()
+                        .allMatch(grant -> !grant.revoke() && grant.target().endsWith(".*"));
+    }
+
+    /** Returns true only if every routine of a database may be called, whichever grant the engine selects. */
+    boolean mayExecuteAllIn(String database) {
+        List<Grant> matching = grants.stream()
+                .filter(grant -> !grant.database().isEmpty() && grant.covers(database))
+                .toList();
+        return isAdministrator()
+                || (matching.stream().anyMatch(grant -> grant.database().equals(database))
+                        && matching.stream()
+                                .allMatch(
+                                        grant -> grant.isOnDatabases() && grant.hasAny(Set.of("EXECUTE", Grant.ALL))));
     }
 
     /** Returns whether one of {@code names} is granted on a database, or on an object in it. */

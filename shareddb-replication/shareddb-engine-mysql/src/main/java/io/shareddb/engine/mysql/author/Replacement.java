@@ -2,51 +2,47 @@ package io.shareddb.engine.mysql.author;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.LocalWrites;
 import io.shareddb.engine.mysql.author.DdlHead.ObjectName;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
-import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.protocol.binlog.QueryEvent;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides what an applier receives for one statement with a {@link DdlContext}. An instance is used only once. */
 final class Replacement {
+    static final String REFUSAL = "Shared DB refuses an ambiguous statement";
+
     private static final Logger log = LoggerFactory.getLogger(Replacement.class);
 
     private final LoggedStatement statement;
     private final DdlHead head;
     private final DdlContext context;
-    private final EngineAccess access;
     private final AdminSession session;
-    private final Consumer<StandIn> created;
+    private final StandIns standIns;
 
-    Replacement(
-            LoggedStatement statement,
-            DdlContext context,
-            EngineAccess access,
-            AdminSession session,
-            Consumer<StandIn> created) {
+    Replacement(LoggedStatement statement, DdlContext context, AdminSession session, StandIns standIns) {
         this.statement = statement;
         this.head = statement.head();
         this.context = context;
-        this.access = access;
         this.session = session;
-        this.created = created;
+        this.standIns = standIns;
     }
 
     /** Implements {@link AuthorCalls#replace}. */
-    Optional<ByteBuf> prepare(boolean hasAccounts) {
-        Optional<Privileges> privileges = hasAccounts ? privileges() : Optional.of(Privileges.UNLIMITED);
+    Optional<ByteBuf> prepare(Optional<EngineAccess> accountHolder) {
+        if (accountHolder.isPresent() && head.changesPrivileges()) {
+            return Optional.empty(); // The engine skips the statement, but not within a procedure.
+        }
+        Optional<Privileges> privileges = privileges(accountHolder);
         if (privileges.isEmpty()) {
             return refuse("its author is unknown");
         }
@@ -74,21 +70,41 @@ final class Replacement {
         };
     }
 
-    /**
-     * Without an author, a view gets the privileges of its definer. Any other statement is confined to the database of
-     * its first object, on which the leader has checked a privilege.
-     */
-    private Optional<Privileges> privileges() {
+    /** Returns the logged privileges. If the log lacks them, they come from the accounts. */
+    private Optional<Privileges> privileges(Optional<EngineAccess> accountHolder) {
         if (statement.mariaDb() && head.definesView() && EngineAccess.isNodeUser(context.user())) {
             return Optional.of(Privileges.TO_CREATE_VIEWS); // A restore recreates the view of another account.
         }
+        return Privileges.ofLines(context.grants())
+                .or(() -> accountHolder.isPresent()
+                        ? presentPrivileges(accountHolder.get())
+                        : authorsPrivileges(session).or(this::onFirstDatabase));
+    }
+
+    /** The cluster may have revoked privileges since the statement, but the leader has checked one on its database. */
+    private Optional<Privileges> presentPrivileges(EngineAccess accountHolder) {
+        try (AdminSession holder = AdminSession.open(accountHolder.administration())) {
+            List<List<Grant>> parts = Stream.of(authorsPrivileges(holder), onFirstDatabase())
+                    .flatMap(Optional::stream)
+                    .map(Privileges::grants)
+                    .toList();
+            return parts.isEmpty() ? Optional.empty() : Optional.of(Privileges.union(parts));
+        }
+    }
+
+    /** Without an author, a view gets the privileges of its definer. */
+    private Optional<Privileges> authorsPrivileges(AdminSession accounts) {
         return Optional.of(context.user().isEmpty() && head.definesView() ? head.definer() : context.user())
                 .filter(user -> !user.isEmpty())
-                .flatMap(user -> Privileges.of(user, session))
-                .or(() -> head.objects().stream()
-                        .findFirst()
-                        .map(object -> object.databaseOr(statement.database()))
-                        .map(database -> Privileges.onDatabase(database, session)));
+                .flatMap(user -> Privileges.of(user, accounts));
+    }
+
+    /** Confines the statement to the database of its first object, on which the leader has checked a privilege. */
+    private Optional<Privileges> onFirstDatabase() {
+        return head.objects().stream()
+                .findFirst()
+                .map(object -> object.databaseOr(statement.database()))
+                .map(database -> Privileges.onDatabase(database, session));
     }
 
     private boolean mayChangeObjects(Privileges privileges) {
@@ -124,25 +140,14 @@ final class Replacement {
     }
 
     private Optional<ByteBuf> call(String body, Privileges privileges) {
-        StandIn standIn = new StandIn(statement);
-        created.accept(standIn);
+        StandIn.Rights rights = new StandIn.Rights(privileges, head.definesView());
         try {
-            return Optional.of(statement.withText(LocalWrites.call(session, () -> {
-                try (BulkConnection connection = BulkConnection.openWithExecute(access)) {
-                    connection.execute("SET sql_log_bin=0, sql_mode=''");
-                    standIn.createAccount(connection, privileges);
-                    if (head.definesView()) {
-                        standIn.allowDefiner(connection);
-                    }
-                    return standIn.createProcedure(connection, body, context.settings());
-                } catch (IOException e) {
-                    throw new EngineException("cannot prepare a schema change: " + e.getMessage(), e);
-                }
-            })));
+            return Optional.of(
+                    statement.withText(standIns.prepareCall(session, statement, body, rights, context.settings())));
         } catch (EngineException e) {
             int error = EngineErrors.code(e);
             if (EngineErrors.TRANSIENT.contains(error) || EngineErrors.ENGINE_UNAVAILABLE.contains(error)) {
-                LocalWrites.runUnlogged(session, () -> standIn.drop(session));
+                standIns.cleanUp(session);
                 throw e;
             }
             return refuse("the engine reports error " + error + " for a procedure that contains it");
@@ -151,6 +156,6 @@ final class Replacement {
 
     private Optional<ByteBuf> refuse(String reason) {
         log.warn("refusing a schema change: {}", reason);
-        return Optional.of(statement.withText(AuthorCalls.REFUSAL));
+        return Optional.of(statement.withText(REFUSAL));
     }
 }

@@ -37,7 +37,6 @@ final class EventStream {
 
     private final PacketStream out;
     private final RelayDialect dialect;
-    private final ReplicaProgress progress;
     private final AuthorCalls authors;
     private final AppliedKeys keys;
     private final MergeTableSplit mergeTables;
@@ -52,8 +51,7 @@ final class EventStream {
 
     EventStream(PacketStream out, RelayDialect dialect, ReplicaProgress progress) {
         this.out = out;
-        this.progress = progress;
-        this.authors = new AuthorCalls(progress.hasAccounts());
+        this.authors = new AuthorCalls(progress::access, progress.accountHolder());
         this.keys = new AppliedKeys(progress, () -> {
             writeHeartbeat();
             out.flush();
@@ -156,7 +154,7 @@ final class EventStream {
         }
         ByteBuf event =
                 Unpooled.copiedBuffer(statement.isTooLargeToDecode() ? statement.head() : statement.readFully());
-        return keys.query(session -> authors.replace(event, context.get(), mariaDb, progress.access(), session))
+        return keys.query(session -> authors.replace(event, context.get(), mariaDb, session))
                 .map(EventCursor::at)
                 .orElse(statement);
     }

@@ -48,9 +48,9 @@ public interface ReplicaProgress {
         return false;
     }
 
-    /** Returns whether the engine has the accounts that the leader had, and so knows the privileges of an author. */
-    default boolean hasAccounts() {
-        return true;
+    /** Returns an engine with the cluster's accounts, if this engine lacks them and skips their changes. */
+    default Optional<EngineAccess> accountHolder() {
+        return Optional.empty();
     }
 
     /** Reports a schema change that has been admitted, before the engine receives it. */

@@ -23,6 +23,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
@@ -36,9 +37,11 @@ public record LogReplay(HistoryRange range) {
     /**
      * Replays the transactions and blocks until the engine has applied exactly those of the range.
      *
+     * @param cluster an engine of the cluster
      * @param progress periodically receives the sequence number of the last transaction sent to the engine
      */
-    void replayInto(ScratchEngine scratch, TaskContext taskContext, LongConsumer progress) throws IOException {
+    void replayInto(ScratchEngine scratch, EngineAccess cluster, TaskContext taskContext, LongConsumer progress)
+            throws IOException {
         EnginePosition from = scratch.flavor().parsePosition(range.from());
         Map<String, String> eventStates;
         try (AdminSession session = AdminSession.open(scratch.access().administration())) {
@@ -49,8 +52,14 @@ public record LogReplay(HistoryRange range) {
             engine.assumePosition(from);
         }
         RecordedChanges recorded = RecordedChanges.read(range, from);
-        apply(scratch.flavor(), scratch.access(), recorded, taskContext, progress);
-        scratch.execute("SET GLOBAL read_only=0");
+        try (AdminSession live = AdminSession.open(cluster.administration())) {
+            if (live.value("SELECT 0 /*!80016 + @@partial_revokes */").equals("1")) {
+                scratch.execute("SET GLOBAL partial_revokes=ON"); // The names in the authors' grants are no patterns.
+            }
+        }
+        apply(scratch.flavor(), scratch.access(), recorded, Optional.of(cluster), taskContext, progress);
+        // The engine's own accounts need patterns.
+        scratch.execute("SET GLOBAL read_only=0 /*!80016 , GLOBAL partial_revokes=OFF */");
         try (AdminSession session = AdminSession.open(scratch.access().administration())) {
             EventStates.restore(scratch.access(), session, () -> recorded.applyTo(eventStates, 0, Long.MAX_VALUE));
         }
@@ -59,18 +68,20 @@ public record LogReplay(HistoryRange range) {
     /** Replays the transactions into an engine that is at the start of the range, and leaves it read-only. */
     public void apply(MySqlFlavor flavor, EngineAccess access, TaskContext taskContext, LongConsumer progress)
             throws IOException {
-        apply(flavor, access, new RecordedChanges(List.of()), taskContext, progress); // It replicates all tables.
+        RecordedChanges none = new RecordedChanges(List.of()); // The engine replicates all tables.
+        apply(flavor, access, none, Optional.empty(), taskContext, progress);
     }
 
     private void apply(
             MySqlFlavor flavor,
             EngineAccess access,
             RecordedChanges recorded,
+            Optional<EngineAccess> accountHolder,
             TaskContext taskContext,
             LongConsumer progress)
             throws IOException {
         MySqlAdministration engine = flavor.administer(access);
-        BoundedApplier applier = new BoundedApplier(engine, access, range, recorded);
+        BoundedApplier applier = new BoundedApplier(engine, access, range, recorded, accountHolder);
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay = new BinlogServer(
                 RelayConfig.onLoopback(), flavor, range.history(), applier, loop, new SecureRandom())) {
@@ -105,14 +116,21 @@ public record LogReplay(HistoryRange range) {
         private final EngineAccess access;
         private final HistoryRange range;
         private final RecordedChanges recorded;
+        private final Optional<EngineAccess> accountHolder;
         private volatile long admittedSeq;
         private long recordedSeq; // Guarded by this.
 
-        BoundedApplier(MySqlAdministration engine, EngineAccess access, HistoryRange range, RecordedChanges recorded) {
+        BoundedApplier(
+                MySqlAdministration engine,
+                EngineAccess access,
+                HistoryRange range,
+                RecordedChanges recorded,
+                Optional<EngineAccess> accountHolder) {
             this.engine = engine;
             this.access = access;
             this.range = range;
             this.recorded = recorded;
+            this.accountHolder = accountHolder;
         }
 
         @Override
@@ -125,10 +143,9 @@ public record LogReplay(HistoryRange range) {
             return engine.awaitApplied(position, timeout);
         }
 
-        /** A scratch engine lacks the cluster's accounts, and a backup need not have all of them. */
         @Override
-        public boolean hasAccounts() {
-            return false;
+        public Optional<EngineAccess> accountHolder() {
+            return accountHolder;
         }
 
         @Override

@@ -67,7 +67,7 @@ public record MySqlScratchInstance(ScratchEngine engine, Supplier<EngineAccess> 
             // A snapshot records only the variables that clients had changed, and an empty engine has none.
             GlobalVariables.recordMissingForReplay(scratch, GlobalVariables.initialForReplay(live));
         }
-        new LogReplay(range).replayInto(engine, taskContext, progress);
+        new LogReplay(range).replayInto(engine, cluster.get(), taskContext, progress);
     }
 
     @Override

@@ -8,7 +8,9 @@ import io.shareddb.engine.mysql.author.DdlHead.Form;
 import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.QueryEvent;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,6 +122,19 @@ class LoggedStatementTest {
         ByteBuf stored = splice(statement("DROP TABLE t").event(), new DdlContext("表".repeat(128), Map.of()));
 
         assertThat(DdlContext.of(stored)).contains(new DdlContext("", Map.of()));
+    }
+
+    @Test
+    void privilegesAreStoredUnlessTheyDoNotFit() {
+        List<String> lines = IntStream.range(0, 200)
+                .mapToObj(i -> "GRANT SELECT, INSERT, ALTER, CREATE VIEW ON `é" + i * i * i + "`.* TO a")
+                .toList();
+        DdlContext usual = new DdlContext("shop", Map.of(), lines.subList(0, 20));
+        ByteBuf plain = statement("DROP TABLE t").event();
+
+        assertThat(DdlContext.of(splice(plain, usual))).contains(usual);
+        assertThat(DdlContext.of(splice(plain, new DdlContext("shop", Map.of(), lines))))
+                .contains(new DdlContext("shop", Map.of()));
     }
 
     private static ByteBuf splice(ByteBuf event, DdlContext context) {

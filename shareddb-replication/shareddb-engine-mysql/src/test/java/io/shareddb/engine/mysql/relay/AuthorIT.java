@@ -4,6 +4,7 @@ import static io.shareddb.engine.mysql.TestEngine.await;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.EngineUnderTest;
@@ -11,13 +12,17 @@ import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.testing.Tags;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -28,12 +33,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that a follower runs the DDL of an account with one database in that account's context. */
+/** Verifies that a follower and a replay run the DDL of an account with one database in that account's context. */
 class AuthorIT {
     private static final Credentials TENANT = new Credentials("tenant", "secret");
 
     /** A statement whose comment hides a query, unless a backslash is an ordinary character. */
     private static final String HIDDEN_QUERY = "CREATE TABLE d.m (i INT) COMMENT 'x\\' SELECT * FROM other.t -- '";
+
+    private static final String ACCOUNTS = "SELECT host FROM mysql.user WHERE user = 'shareddb_author'";
+    private static final String PROCEDURES =
+            "SELECT 1 FROM information_schema.routines WHERE routine_name LIKE 'shareddb%'";
 
     @TempDir
     Path directory;
@@ -41,6 +50,7 @@ class AuthorIT {
     private ReplicationFixture fixture;
     private TestEngine leader;
     private TestEngine follower;
+    private RestorePoint restorePoint;
 
     @BeforeEach
     void start() throws Exception {
@@ -50,6 +60,7 @@ class AuthorIT {
         run(leader, "CREATE DATABASE d", "CREATE DATABASE other", "CREATE TABLE other.t (secret INT PRIMARY KEY)");
         run(leader, "INSERT INTO other.t VALUES (42)", "CREATE TABLE d.t (i INT PRIMARY KEY)");
         run(leader, "CREATE USER tenant IDENTIFIED BY 'secret'", "GRANT ALL ON d.* TO tenant");
+        restorePoint = new RestorePoint(fixture, leader, directory);
     }
 
     @AfterEach
@@ -69,12 +80,15 @@ class AuthorIT {
                 run(session, sql);
                 assertThatCode(() -> fixture.awaitApplied(follower)).as(sql).doesNotThrowAnyException();
             }
-            await("the stand-ins to be dropped", () -> standIns(follower).isEmpty());
+            await(
+                    "the procedures to be dropped",
+                    () -> follower.query(PROCEDURES).isEmpty());
             assertThat(HonestDdl.content(follower)).containsExactlyElementsOf(HonestDdl.content(leader));
+            assertReplayed("d");
 
             runMisread(session, "ALTER TABLE t COMMENT 'x\\', RENAME other.planted -- '");
         }
-        assertDeniedOnFollower();
+        assertDenied();
     }
 
     @ParameterizedTest
@@ -88,7 +102,7 @@ class AuthorIT {
         try (Connection session = connect()) {
             runMisread(session, sql);
         }
-        assertDeniedOnFollower();
+        assertDenied();
     }
 
     @Test
@@ -98,7 +112,7 @@ class AuthorIT {
         try (Connection session = connect()) {
             run(session, "CREATE TEMPORARY TABLE other.t (i INT)", "RENAME TABLE other.t TO d.m");
         }
-        assertDeniedOnFollower();
+        assertDenied();
     }
 
     @Test
@@ -131,6 +145,57 @@ class AuthorIT {
         }
         fixture.awaitApplied(follower);
         assertThat(follower.query("SHOW TABLES FROM app1")).hasSize(1);
+        assertReplayed("app1");
+    }
+
+    @Test
+    void replayHasThePrivilegesOfAnAccountThatNoLongerExists() throws Exception {
+        if (EngineUnderTest.isMySql()) {
+            leader.execute("SET GLOBAL partial_revokes = ON");
+            follower.execute("SET GLOBAL partial_revokes = ON");
+            run(leader, "GRANT SELECT ON *.* TO tenant", "REVOKE SELECT ON mysql.* FROM tenant");
+        } else {
+            run(leader, "GRANT SELECT ON other.* TO tenant");
+        }
+        try (Connection session = connect()) {
+            run(session, "CREATE TABLE é LIKE other.t", "CREATE VIEW vé AS SELECT * FROM other.t");
+        }
+        run(leader, "DROP USER tenant");
+
+        assertReplayed("d");
+    }
+
+    @Test
+    void replayUsesThePresentPrivilegesIfTheyDidNotFitIntoTheLog() throws Exception {
+        Random random = new Random(1);
+        for (int i = 0; i < 40; i++) {
+            run(leader, "GRANT SELECT ON x" + Long.toHexString(random.nextLong()) + ".* TO tenant");
+        }
+        run(leader, "CREATE DATABASE third", "GRANT ALL ON third.* TO tenant");
+        try (Connection session = connect()) {
+            run(session, "CREATE TABLE third.é LIKE d.t");
+            run(leader, "REVOKE ALL ON third.* FROM tenant");
+            assertReplayed("third");
+            runMisread(session, HIDDEN_QUERY);
+        }
+        assertDenied();
+    }
+
+    @Test
+    void standInIsKeptWhileItsPrivilegesAreTheAuthors() throws Exception {
+        run(leader, "GRANT SELECT ON other.* TO tenant");
+        try (Connection session = connect()) {
+            run(session, "CREATE TABLE é1 LIKE other.t");
+            fixture.awaitApplied(follower);
+            var first = follower.query(ACCOUNTS);
+            run(session, "CREATE TABLE é2 LIKE other.t");
+            fixture.awaitApplied(follower);
+            assertThat(follower.query(ACCOUNTS)).hasSize(1).isEqualTo(first);
+
+            run(leader, "REVOKE SELECT ON other.* FROM tenant");
+            runMisread(session, HIDDEN_QUERY);
+        }
+        assertDenied();
     }
 
     @Test
@@ -142,7 +207,7 @@ class AuthorIT {
                             + "; SET sql_mode = NO_BACKSLASH_ESCAPES; EXECUTE s; END");
         }
         run(leader, "CALL d.p()");
-        assertDeniedOnFollower();
+        assertDenied();
     }
 
     @Test
@@ -169,6 +234,8 @@ class AuthorIT {
         }
         fixture.awaitApplied(follower);
         assertThat(follower.queryValue("SELECT @@max_connect_errors")).isNotEqualTo("4711");
+        assertThat(query(assertReplayed("d"), "SELECT @@max_connect_errors = 4711"))
+                .containsExactly(List.of("0"));
     }
 
     @Test
@@ -214,6 +281,7 @@ class AuthorIT {
         changes.get();
         fixture.awaitApplied(follower);
         assertThat(follower.query("SHOW TABLES FROM d")).hasSize(31);
+        assertReplayed("d");
     }
 
     private Connection connect() throws SQLException {
@@ -228,7 +296,7 @@ class AuthorIT {
         run(session, "PREPARE s FROM " + Quoting.string(sql), "SET sql_mode = NO_BACKSLASH_ESCAPES", "EXECUTE s");
     }
 
-    private void assertDeniedOnFollower() throws SQLException {
+    private void assertDenied() throws Exception {
         await("the applier to stop or to finish", () -> {
             var state = follower.administration().state();
             return state.followError().isPresent()
@@ -239,11 +307,31 @@ class AuthorIT {
                 .isEmpty();
         assertThat(follower.administration().state().followError().orElseThrow())
                 .containsAnyOf("1142", "1044");
+
+        MySqlScratchInstance scratch = restorePoint.load();
+        assertThatThrownBy(() -> restorePoint.replayInto(scratch)).hasMessageContaining("denied");
+        assertThat(query(scratch, "SHOW TABLES FROM other")).containsExactly(List.of("t"));
+        assertThat(query(scratch, "SHOW TABLES FROM d LIKE 'm'")).isEmpty();
+    }
+
+    private MySqlScratchInstance assertReplayed(String database) throws Exception {
+        MySqlScratchInstance scratch = restorePoint.load();
+        restorePoint.replayInto(scratch);
+        String tables = "SHOW FULL TABLES FROM " + database;
+        assertThat(query(scratch, tables)).isNotEmpty().isEqualTo(leader.query(tables));
+        assertThat(query(scratch, ACCOUNTS)).isEmpty();
+        return scratch;
+    }
+
+    private static List<List<String>> query(MySqlScratchInstance scratch, String sql) throws IOException {
+        try (BulkConnection connection = BulkConnection.open(scratch.engine().access())) {
+            return connection.rows(sql);
+        }
     }
 
     private static List<Object> standIns(TestEngine engine) throws SQLException {
-        List<Object> found = new ArrayList<>(engine.query("SELECT 1 FROM mysql.user WHERE user = 'shareddb_author'"));
-        found.addAll(engine.query("SELECT 1 FROM information_schema.routines WHERE routine_name LIKE 'shareddb%'"));
+        List<Object> found = new ArrayList<>(engine.query(ACCOUNTS));
+        found.addAll(engine.query(PROCEDURES));
         return found;
     }
 }
