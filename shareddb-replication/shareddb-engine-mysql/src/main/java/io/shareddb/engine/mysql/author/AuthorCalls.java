@@ -25,7 +25,8 @@ public final class AuthorCalls {
      * @param accountHolder an engine with the cluster's accounts, if this engine lacks them and skips their changes
      */
     public AuthorCalls(Supplier<EngineAccess> access, Optional<EngineAccess> accountHolder) {
-        this.standIns = new StandIns(access);
+        // An engine that skips changes of the database mysql would skip CREATE DATABASE in a procedure there too.
+        this.standIns = new StandIns(access, accountHolder.isPresent() ? "sys" : "mysql");
         this.accountHolder = accountHolder;
     }
 

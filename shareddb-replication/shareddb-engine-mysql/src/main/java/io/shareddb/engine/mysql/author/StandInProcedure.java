@@ -25,24 +25,28 @@ import java.util.stream.Collectors;
  * The procedure is in the statement's default database, in which the engine then resolves names.
  */
 final class StandInProcedure {
-    /** Holds the procedure if the default database is missing, or cannot have routines. */
-    private static final String SPARE_DATABASE = "mysql";
-
     private static final int READ_ONLY_SCHEMA = 3989;
     private static final Set<Integer> UNUSABLE_DATABASE =
             Set.of(EngineErrors.UNKNOWN_DATABASE, EngineErrors.DATABASE_ACCESS_DENIED, READ_ONLY_SCHEMA);
 
     private final StandIn definer;
     private final LoggedStatement statement;
+    private final String spareDatabase;
     private final String procedure;
     private final List<String> procedures = new ArrayList<>();
     private String database;
 
-    StandInProcedure(StandIn definer, LoggedStatement statement) {
+    /**
+     * Creates an instance without changing the engine.
+     *
+     * @param spareDatabase holds the procedure if the default database is missing, or cannot have routines
+     */
+    StandInProcedure(StandIn definer, LoggedStatement statement, String spareDatabase) {
         this.definer = definer;
         this.statement = statement;
+        this.spareDatabase = spareDatabase;
         this.procedure = definer.procedureName();
-        this.database = statement.database().isEmpty() ? SPARE_DATABASE : statement.database();
+        this.database = statement.database().isEmpty() ? spareDatabase : statement.database();
     }
 
     /**
@@ -58,7 +62,7 @@ final class StandInProcedure {
             if (!UNUSABLE_DATABASE.contains(EngineErrors.code(e))) {
                 throw e;
             }
-            database = SPARE_DATABASE;
+            database = spareDatabase;
             define(connection, definition);
         }
         String entry = procedure;
@@ -71,7 +75,7 @@ final class StandInProcedure {
                 connection.execute("GRANT EXECUTE ON PROCEDURE " + name + " TO " + definer.account());
             }
         }
-        return "CALL " + (database.equals(statement.database()) ? "" : SPARE_DATABASE + ".") + entry + "()";
+        return "CALL " + (database.equals(statement.database()) ? "" : spareDatabase + ".") + entry + "()";
     }
 
     /** A procedure keeps the {@code sql_mode} and the character set with which it was created. */

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StandIns {
     private final Supplier<EngineAccess> access;
+    private final String spareDatabase;
     private @Nullable StandIn standIn;
     private @Nullable StandInProcedure procedure;
 
-    StandIns(Supplier<EngineAccess> access) {
+    StandIns(Supplier<EngineAccess> access, String spareDatabase) {
         this.access = access;
+        this.spareDatabase = spareDatabase;
     }
 
     /**
@@ -50,7 +52,7 @@ final class StandIns {
                     standIn = definer;
                     definer.create(connection, statement.mariaDb());
                 }
-                procedure = new StandInProcedure(definer, statement);
+                procedure = new StandInProcedure(definer, statement, spareDatabase);
                 return procedure.create(connection, body, settings);
             } catch (IOException e) {
                 throw new EngineException("cannot prepare a schema change: " + e.getMessage(), e);

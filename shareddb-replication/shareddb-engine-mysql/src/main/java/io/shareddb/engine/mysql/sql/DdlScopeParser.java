@@ -23,7 +23,7 @@ public final class DdlScopeParser {
             "FUNCTION",
             "EVENT",
             "PACKAGE");
-    private static final Set<String> VERBS = Set.of("CREATE", "ALTER", "RENAME");
+    private static final Set<String> VERBS = Set.of("CREATE", "ALTER", "RENAME", "OPTIMIZE");
     private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "TABLES", "EXISTS", "RENAME", "TO", "AS");
 
     private DdlScopeParser() {}
@@ -52,8 +52,10 @@ public final class DdlScopeParser {
 
     private static DdlScope ofTables(StatementTokens tokens, String verb, int from, String database) {
         boolean renames = verb.equals("RENAME");
+        boolean optimizes = verb.equals("OPTIMIZE"); // It builds full-text indexes anew.
+        boolean hasList = renames || optimizes;
         List<String> tables = IntStream.range(from, tokens.size())
-                .filter(index -> isOneOf(tokens, index, BEFORE_TABLE) || (renames && tokens.isSymbol(index, ',')))
+                .filter(index -> isOneOf(tokens, index, BEFORE_TABLE) || (hasList && tokens.isSymbol(index, ',')))
                 .mapToObj(index -> tableKey(tokens, index + 1, database))
                 .toList();
         if (renames) {
@@ -61,7 +63,8 @@ public final class DdlScopeParser {
         }
         int change = from + (tokens.isSymbol(from + 2, '.') ? 4 : 2);
         return new DdlScope(
-                verb.equals("CREATE") || computesNoValues(tokens, change) ? Kind.TABLES : Kind.ROWS, tables);
+                verb.equals("CREATE") || optimizes || computesNoValues(tokens, change) ? Kind.TABLES : Kind.ROWS,
+                tables);
     }
 
     /**

@@ -41,6 +41,7 @@ class DdlScopeParserTest {
                 "CREATE TABLE IF NOT EXISTS Bücher (c INT)",
                 "/*!40000 ALTER TABLE Bücher ENABLE KEYS */",
                 "ALTER TABLE shop.Bücher DROP PARTITION p",
+                "OPTIMIZE TABLE a, Bücher",
                 "RENAME TABLE a TO Bücher"
             })
     void rowsAreNotComparedIfDdlComputesNoValues(String sql) {

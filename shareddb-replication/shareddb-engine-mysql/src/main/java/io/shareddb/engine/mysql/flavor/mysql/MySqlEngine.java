@@ -85,9 +85,19 @@ final class MySqlEngine extends SqlEngine {
                     replicaStatus
                             .filter(status -> applierLocked || isApplierRunning(status))
                             .isPresent(),
-                    replicaStatus.flatMap(SqlEngine::followError),
+                    replicaStatus
+                            .flatMap(SqlEngine::followError)
+                            .map(error -> workerError(session).orElse(error)),
                     AdminSession.text(globals, "readonly").equals("1"));
         }
+    }
+
+    /** Returns the error of a worker, to which the replica's status only refers. */
+    private static Optional<String> workerError(AdminSession session) {
+        return session.row("SELECT CONCAT('error ', last_error_number, ': ', last_error_message) AS error"
+                        + " FROM performance_schema.replication_applier_status_by_worker"
+                        + " WHERE last_error_number<>0 ORDER BY last_error_timestamp LIMIT 1")
+                .map(row -> AdminSession.text(row, "error"));
     }
 
     @Override
