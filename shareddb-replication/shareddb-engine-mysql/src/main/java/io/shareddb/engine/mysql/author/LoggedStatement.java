@@ -143,15 +143,17 @@ record LoggedStatement(ByteBuf event, boolean truncated, boolean mariaDb) {
         return !mariaDb && text.startsWith("CREATE TABLE ") && text.endsWith(" START TRANSACTION");
     }
 
-    /**
-     * MariaDB calls functions while it creates a view. It checks fewer privileges for a temporary table and a missing
-     * trigger, which an applier may see otherwise. It does not escape all text in a definition that it prints.
-     */
+    /** MariaDB checks fewer privileges for a temporary table and a missing trigger. An applier may see others. */
+    boolean mayBeUnchecked(DdlHead head) {
+        return mariaDb && (head.verb().equals("RENAME") || head.is("DROP", "TRIGGER"));
+    }
+
+    /** MariaDB calls functions while it creates a view, and does not escape all text in a definition that it prints. */
     private boolean dependsOnSession(DdlHead head, String sent) {
         String text = rawText();
         boolean printed =
                 head.is("CREATE", "TABLE") && PRINTED_COLUMN.matcher(text).find() && !text.equals(sent);
-        return mariaDb && (head.definesView() || head.verb().equals("RENAME") || head.is("DROP", "TRIGGER") || printed);
+        return mayBeUnchecked(head) || (mariaDb && (head.definesView() || printed));
     }
 
     static boolean isAmbiguous(String text) {

@@ -99,10 +99,11 @@ final class Replacement {
                 .flatMap(user -> Privileges.of(user, accounts));
     }
 
-    /** Confines the statement to the database of its first object, on which the leader has checked a privilege. */
+    /** Confines the statement to the database of its first object, if the leader has checked a privilege on it. */
     private Optional<Privileges> onFirstDatabase() {
         return head.objects().stream()
                 .findFirst()
+                .filter(_ -> !statement.mayBeUnchecked(head))
                 .map(object -> object.databaseOr(statement.database()))
                 .map(database -> Privileges.onDatabase(database, session));
     }

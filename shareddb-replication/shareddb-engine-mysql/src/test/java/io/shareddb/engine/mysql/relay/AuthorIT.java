@@ -5,23 +5,31 @@ import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.mysql.author.AuthorCalls;
+import io.shareddb.engine.mysql.author.DdlContext;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -113,6 +121,22 @@ class AuthorIT {
             run(session, "CREATE TEMPORARY TABLE other.t (i INT)", "RENAME TABLE other.t TO d.m");
         }
         assertDenied();
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void uncheckedStatementOfAnUnknownAuthorIsRefused() {
+        EngineAccess access = follower.process().access();
+        AuthorCalls calls = new AuthorCalls(() -> access, Optional.empty());
+        DdlContext unknown = new DdlContext("", Map.of(), List.of());
+        try (AdminSession session = AdminSession.open(access.administration())) {
+            for (String sql : List.of("RENAME TABLE other.t TO other.m", "DROP TRIGGER IF EXISTS other.g")) {
+                assertThat(calls.replace(QueryEvent.encode(sql, 0, 1), unknown, true, session))
+                        .map(event -> event.toString(StandardCharsets.ISO_8859_1))
+                        .get(STRING)
+                        .contains(AuthorCalls.REFUSAL);
+            }
+        }
     }
 
     @Test
