@@ -25,6 +25,8 @@ public final class DefinitionTexts {
 
     private static final Pattern COLUMN_NAME = Pattern.compile("(?:`[^`]*+`)++");
     private static final Pattern COLUMN_LIST = Pattern.compile(" \\((?:`[^`]*+`|, )++\\)");
+    private static final Pattern NON_ASCII_ROUTINE =
+            Pattern.compile(" ON (PROCEDURE|FUNCTION|PACKAGE) \\p{ASCII}*+\\P{ASCII}");
     private static final String AUTO_INCREMENT = " AUTO_INCREMENT=\\d+";
     private static final String WITHOUT_VIEWS = "{without views}"; // Stands for Catalog.withoutViews.
     private static final String WHERE_TABLE = " WHERE table_schema=%1$s AND table_name=%2$s";
@@ -205,11 +207,19 @@ public final class DefinitionTexts {
             }
         }
         if (kind.equals("account") && !lines.isEmpty()) {
-            connection
-                    .rows("SHOW GRANTS FOR " + Quoting.account(name))
-                    .forEach(row -> lines.add(withSortedColumns(withStableQuotes(row.toString()))));
+            for (var row : connection.rows("SHOW GRANTS FOR " + Quoting.account(name))) {
+                String grant = withSortedColumns(withStableQuotes(row.toString()));
+                lines.add(withStableRoutine(grant, connection));
+            }
         }
         return new Description(lines, hasFullTextIndex);
+    }
+
+    /** Masks non-ASCII characters in the grant of a routine, which MariaDB garbles when it reloads its privileges. */
+    private static String withStableRoutine(String grant, BulkConnection connection) throws IOException {
+        boolean affected = NON_ASCII_ROUTINE.matcher(grant).find()
+                && "1".equals(connection.rows("SELECT 0 /*M! + 1 */").getFirst().getFirst());
+        return affected ? grant.replaceAll("\\P{ASCII}+", "?") : grant;
     }
 
     /** Sorts the columns in a grant, whose order changes when MariaDB reloads its privileges. */

@@ -12,6 +12,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ObjectCatalogIT {
     @Test
+    void accountIsTheSameAfterTheEngineHasReloadedItsPrivileges(@TempDir Path directory) throws Exception {
+        try (TestEngine engine = TestEngine.started(directory);
+                BulkConnection reader =
+                        BulkConnection.openWithExecute(engine.process().access())) {
+            engine.execute("SET GLOBAL read_only=0", "CREATE DATABASE é", "CREATE USER u");
+            reader.execute("SET sql_log_bin=0");
+            reader.execute("CREATE PROCEDURE é.pÉ表() DO 1");
+            reader.execute("GRANT EXECUTE ON PROCEDURE é.pÉ表 TO u");
+            DatabaseObject account = new DatabaseObject("account", "", "u@%");
+            var granted = new ObjectCatalog(reader).describe(account).lines();
+
+            engine.execute("FLUSH PRIVILEGES");
+
+            assertThat(granted).anyMatch(line -> line.contains("PROCEDURE"));
+            assertThat(new ObjectCatalog(reader).describe(account).lines()).isEqualTo(granted);
+        }
+    }
+
+    @Test
     void scanFailsIfAViewHasReplacedItsTable(@TempDir Path directory) throws Exception {
         try (TestEngine engine = TestEngine.started(directory);
                 BulkConnection reader = BulkConnection.open(engine.process().access())) {
