@@ -48,7 +48,7 @@ public final class ConfinedDefinition {
         if (head.form() == DdlHead.Form.DEFINITION && statement.mayEndItsBlock()) {
             throw new EngineException("the source may have read this text as one statement, although it has several");
         }
-        return head.form() == DdlHead.Form.DEFINITION
+        return head.form() == DdlHead.Form.DEFINITION && !statement.isLocalArrayIndex(head)
                 ? Optional.of(new ConfinedDefinition(statement, head))
                 : Optional.empty();
     }

@@ -32,8 +32,9 @@ record DdlHead(
         /** A statement that a procedure can contain, so that the engine checks the privileges. */
         DEFINITION,
         /**
-         * DDL for a routine, a trigger or an event, or the maintenance of tables. A procedure cannot contain such a
-         * statement. However, it runs no stored code, and changes only the objects of its head.
+         * DDL for a routine, a trigger or an event, the maintenance of tables, or {@code ALTER DATABASE}. A procedure
+         * cannot contain the former, and cannot be dropped from a read-only database. These statements run no stored
+         * code, and change only the objects of their head.
          */
         NAMED_OBJECTS,
         /**

@@ -105,11 +105,11 @@ final class DdlHeadParser {
         if (kind.equals("INDEX")) {
             skipThrough("ON");
         }
-        if (verb.equals("ALTER")
-                && kind.equals("DATABASE")
-                && DATABASE_OPTIONS.stream().anyMatch(tokens::is)) {
+        boolean altersDatabase = verb.equals("ALTER") && kind.equals("DATABASE");
+        if (altersDatabase && DATABASE_OPTIONS.stream().anyMatch(tokens::is)) {
             objects.add(new ObjectName("", "")); // The statement changes the default database.
-            return Form.DEFINITION;
+            end = tokens.mark();
+            return Form.NAMED_OBJECTS;
         }
         readObject();
         if (kind.equals("TRIGGER") && verb.equals("CREATE")) {
@@ -119,7 +119,7 @@ final class DdlHeadParser {
             readNewEventName();
         }
         boolean dropsTrigger = verb.equals("DROP") && kind.equals("TRIGGER");
-        return PROGRAMS.contains(kind) && !dropsTrigger ? Form.NAMED_OBJECTS : Form.DEFINITION;
+        return altersDatabase || (PROGRAMS.contains(kind) && !dropsTrigger) ? Form.NAMED_OBJECTS : Form.DEFINITION;
     }
 
     /** Reads the type of the object, and the clauses that may precede it. */

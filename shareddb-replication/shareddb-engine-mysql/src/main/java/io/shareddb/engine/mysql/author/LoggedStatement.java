@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.author;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.QueryEvent;
@@ -40,6 +41,15 @@ record LoggedStatement(ByteBuf event, boolean truncated, boolean mariaDb) {
     private static final Pattern PRINTED_COLUMN =
             Pattern.compile(" \\(\\n  (?:(?:`[^`]*+`)++|(?:\"[^\"]*+\")++|[\\w$]++) [a-z]");
 
+    private static final Pattern ARRAY_INDEX = Pattern.compile("(?is)\\bCAST\\s*\\(.*\\bARRAY\\s*\\)");
+
+    /** Finds the clauses with which MySQL's definition of a table can reach beyond that table's database. */
+    private static final Pattern BEYOND_TABLE = Pattern.compile(
+            "(?i)(SELECT|TABLE|ROW|RENAME|UNION|DIRECTORY|TABLESPACE|CONNECTION)(?![\\w$])|REFERENCES[^(]*\\.");
+
+    /** In some character sets, the second of these bytes is part of a character, and so misleads the lexer. */
+    private static final Pattern POSSIBLE_TRAIL_BYTE = Pattern.compile("[^\\p{ASCII}][\\\\`]");
+
     long threadId() {
         return event.getUnsignedIntLE(EventHeader.BYTES);
     }
@@ -68,6 +78,11 @@ record LoggedStatement(ByteBuf event, boolean truncated, boolean mariaDb) {
         return charset.decode(rawText().getBytes(StandardCharsets.ISO_8859_1));
     }
 
+    /** Returns whether the logged character set reads the text as UTF-8 does. */
+    private boolean isUtf8() {
+        return text().equals(new String(rawText().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+    }
+
     DdlHead head() {
         return parse(text());
     }
@@ -90,7 +105,46 @@ record LoggedStatement(ByteBuf event, boolean truncated, boolean mariaDb) {
     /** Returns the text as the body of a procedure, with one character per byte. */
     String body() {
         String text = rawText();
+        if (!mariaDb && (isUtf8() || !POSSIBLE_TRAIL_BYTE.matcher(text).find())) {
+            text = ProcedureBody.withAsciiComments(text, tokensOf(text));
+        }
         return ProcedureBody.of(text, parse(text), !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES));
+    }
+
+    /** Returns {@code body} for a procedure in another database than the default one. */
+    String qualify(String body) {
+        byte[] prefix = (Quoting.identifier(database()) + ".").getBytes(StandardCharsets.UTF_8);
+        return TableQualifier.qualify(body, tokensOf(body), new String(prefix, StandardCharsets.ISO_8859_1));
+    }
+
+    private SqlTokens tokensOf(String text) {
+        return new SqlTokens(
+                text,
+                !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES),
+                QueryEvent.hasMode(event, ANSI_QUOTES));
+    }
+
+    /**
+     * Returns whether this definition has one of MySQL's multi-valued indexes, which no procedure can contain, and
+     * changes only its table as an applier reads it.
+     */
+    boolean isLocalArrayIndex(DdlHead head) {
+        String text = text();
+        if (mariaDb
+                || !head.buildsTable()
+                || !isUtf8()
+                || UNCLEAR_TOKENS.matcher(text).find()) {
+            return false;
+        }
+        StringBuilder code = new StringBuilder();
+        SqlTokens tokens = tokensOf(text);
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            if (tokens.begin() >= head.end()) {
+                code.append(tokens.isQuoted() ? "?" : text.substring(tokens.begin(), tokens.mark()))
+                        .append(' ');
+            }
+        }
+        return ARRAY_INDEX.matcher(code).find() && !BEYOND_TABLE.matcher(code).find();
     }
 
     /** Returns the text that follows the name of a procedure with {@code body}, in the logged grammar. */
@@ -104,10 +158,7 @@ record LoggedStatement(ByteBuf event, boolean truncated, boolean mariaDb) {
         if (!hasOracleGrammar() || text.indexOf(';') < 0) {
             return false;
         }
-        SqlTokens tokens = new SqlTokens(
-                text,
-                !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES),
-                QueryEvent.hasMode(event, ANSI_QUOTES));
+        SqlTokens tokens = tokensOf(text);
         do {
             tokens.advance();
         } while (tokens.kind() != SqlTokens.Kind.END && !tokens.isSymbol(';'));

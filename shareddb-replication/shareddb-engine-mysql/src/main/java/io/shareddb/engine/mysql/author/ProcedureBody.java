@@ -21,6 +21,19 @@ final class ProcedureBody {
         return mayWait ? withoutWaits(sql, head, backslashEscapes) : sql;
     }
 
+    /** MySQL refuses a procedure whose comments are not valid {@code utf8mb3}. */
+    static String withAsciiComments(String sql, SqlTokens tokens) {
+        StringBuilder body = new StringBuilder(sql);
+        int gap = 0;
+        do {
+            tokens.advance();
+            int end = tokens.kind() == SqlTokens.Kind.END ? sql.length() : tokens.begin();
+            body.replace(gap, end, sql.substring(gap, end).replaceAll("\\P{ASCII}", "?"));
+            gap = tokens.mark();
+        } while (tokens.kind() != SqlTokens.Kind.END);
+        return body.toString();
+    }
+
     /** Removes MariaDB's {@code WAIT n} and {@code NOWAIT}, which an applier ignores anyway. */
     private static String withoutWaits(String sql, DdlHead head, boolean backslashEscapes) {
         StringBuilder body = new StringBuilder();

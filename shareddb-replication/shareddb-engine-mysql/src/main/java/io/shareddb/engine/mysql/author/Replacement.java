@@ -65,6 +65,11 @@ final class Replacement {
                 if (statement.mayEndItsBlock()) {
                     yield refuse("it may contain a second statement");
                 }
+                if (statement.isLocalArrayIndex(head)) {
+                    yield mayDefineTable(privileges.get())
+                            ? Optional.empty()
+                            : refuse("its author has no privilege for its table");
+                }
                 yield call(statement.body(), privileges.get());
             }
         };
@@ -112,8 +117,17 @@ final class Replacement {
         Set<String> needed = switch (head.kind()) {
             case "TRIGGER", "EVENT" -> Set.of(head.kind());
             case "PROCEDURE", "FUNCTION", "PACKAGE" -> Set.of("CREATE ROUTINE", "ALTER ROUTINE");
+            case "DATABASE" -> Set.of("ALTER");
             default -> Set.of("INSERT");
         };
+        return hasAnyOnObjects(privileges, needed);
+    }
+
+    private boolean mayDefineTable(Privileges privileges) {
+        return hasAnyOnObjects(privileges, Set.of("CREATE", "ALTER", "INDEX"));
+    }
+
+    private boolean hasAnyOnObjects(Privileges privileges, Set<String> needed) {
         return !head.objects().isEmpty()
                 && head.objects().stream()
                         .allMatch(object -> privileges.hasAny(needed, object.databaseOr(statement.database())));

@@ -55,15 +55,14 @@ final class StandInProcedure {
      * @param body the statement with one character per byte
      */
     String create(BulkConnection connection, String body, Map<DdlSetting, String> settings) throws IOException {
-        String definition = statement.procedureOf(body);
         try {
-            define(connection, definition);
+            define(connection, statement.procedureOf(body));
         } catch (EngineException e) {
             if (!UNUSABLE_DATABASE.contains(EngineErrors.code(e))) {
                 throw e;
             }
             database = spareDatabase;
-            define(connection, definition);
+            define(connection, statement.procedureOf(statement.qualify(body)));
         }
         String entry = procedure;
         if (!settings.isEmpty()) {

@@ -207,19 +207,16 @@ public final class DefinitionTexts {
             }
         }
         if (kind.equals("account") && !lines.isEmpty()) {
-            for (var row : connection.rows("SHOW GRANTS FOR " + Quoting.account(name))) {
-                String grant = withSortedColumns(withStableQuotes(row.toString()));
-                lines.add(withStableRoutine(grant, connection));
-            }
+            connection
+                    .rows("SHOW GRANTS FOR " + Quoting.account(name))
+                    .forEach(row -> lines.add(withStableRoutine(withSortedColumns(withStableQuotes(row.toString())))));
         }
         return new Description(lines, hasFullTextIndex);
     }
 
-    /** Masks non-ASCII characters in the grant of a routine, which MariaDB garbles when it reloads its privileges. */
-    private static String withStableRoutine(String grant, BulkConnection connection) throws IOException {
-        boolean affected = NON_ASCII_ROUTINE.matcher(grant).find()
-                && "1".equals(connection.rows("SELECT 0 /*M! + 1 */").getFirst().getFirst());
-        return affected ? grant.replaceAll("\\P{ASCII}+", "?") : grant;
+    /** Masks non-ASCII characters in the grant of a routine, which an engine garbles when it reloads its privileges. */
+    private static String withStableRoutine(String grant) {
+        return NON_ASCII_ROUTINE.matcher(grant).find() ? grant.replaceAll("\\P{ASCII}+", "?") : grant;
     }
 
     /** Sorts the columns in a grant, whose order changes when MariaDB reloads its privileges. */

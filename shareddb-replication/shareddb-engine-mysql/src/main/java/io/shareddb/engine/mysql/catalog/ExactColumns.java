@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  * {@code utf8mb3} lacks as a question mark, and round a {@code FLOAT} to six digits. Stateless.
  */
 public final class ExactColumns {
+    private static final String LABEL_TABLE = "mysql.shareddb_label";
     private static final String STRING = "(?:'(?:[^'\\\\]++|\\\\.)*+')++";
     private static final String COLUMN = "(?md)^  (?<name>(?:`[^`]*+`)++) ";
     private static final Pattern LABEL = Pattern.compile(STRING);
@@ -69,13 +70,29 @@ public final class ExactColumns {
         for (MatchResult label : LABEL.matcher(column.group("value")).results().toList()) {
             String number =
                     Long.toUnsignedString(column.group("type").equals("set") ? 1L << labels.size() : labels.size() + 1);
-            // A recursive query converts the number to the column's type. If an engine does not, no row matches.
-            String query = "WITH RECURSIVE r (v, n) AS (SELECT t." + column.group("name") + ", 0" + from
-                    + " UNION ALL SELECT " + number + ", 1 FROM r WHERE n = 0)"
-                    + " SELECT HEX(v) FROM r WHERE n = 1 AND HEX(v) <> HEX('" + number + "')";
-            labels.add(label.group().contains("?") ? "X'" + session.value(query) + "'" : label.group());
+            boolean inexact = label.group().contains("?");
+            labels.add(inexact ? "X'" + readLabel(session, from, column.group("name"), number) + "'" : label.group());
         }
         return String.join(",", labels);
+    }
+
+    /** Returns a label in hexadecimal, by converting its number to the column's type. */
+    private static String readLabel(AdminSession session, String from, String column, String number) {
+        var converted = session.values("WITH RECURSIVE r (v, n) AS (SELECT t." + column + ", 0" + from
+                + " UNION ALL SELECT " + number + ", 1 FROM r WHERE n = 0)"
+                + " SELECT HEX(v) FROM r WHERE n = 1 AND NOT HEX(CONVERT(v USING utf8mb4)) <=> HEX('" + number + "')");
+        if (!converted.isEmpty()) {
+            return String.valueOf(converted.getFirst().getFirst());
+        }
+        // A recursive query needs no privilege, but MySQL 8 does not keep the column's type in it.
+        session.execute("CREATE TEMPORARY TABLE " + LABEL_TABLE + " (n INT PRIMARY KEY) SELECT 0 AS n, t." + column
+                + " AS v" + from);
+        try {
+            session.execute("UPDATE " + LABEL_TABLE + " SET v = " + number + " WHERE n = 0");
+            return session.value("SELECT HEX(v) FROM " + LABEL_TABLE);
+        } finally {
+            session.execute("DROP TEMPORARY TABLE " + LABEL_TABLE);
+        }
     }
 
     private static String floatDefault(AdminSession session, String from, Matcher column) {

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.author.DdlHead.Form;
 import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.QueryEvent;
 import java.util.List;
@@ -72,7 +73,7 @@ class LoggedStatementTest {
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             SET STATEMENT a=(1), b=2 FOR CREATE UNIQUE INDEX i ON d.t (a) | DEFINITION    | d.t
             DROP SCHEMA IF EXISTS `a.b`                                   | DEFINITION    | a.b.a.b
-            ALTER DATABASE CHARSET latin1                                 | DEFINITION    | .
+            ALTER DATABASE CHARSET latin1                                 | NAMED_OBJECTS | .
             CREATE DEFINER=`user`@`%` PACKAGE BODY d.p AS END             | NAMED_OBJECTS | d.p
             CREATE DEFINER=CURRENT_USER() TRIGGER g AFTER DELETE ON d.t   | NAMED_OBJECTS | .g d.t
             ALTER EVENT e ENABLE RENAME TO d.f DO RENAME TO x             | NAMED_OBJECTS | .e d.f
@@ -96,6 +97,35 @@ class LoggedStatementTest {
             """)
     void bodyOmitsWhatNoProcedureTakes(String sql, String body) {
         assertThat(statement(sql).body()).isEqualTo(body);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ADD c INT DEFAULT 1.5 COMMENT 'select'     | true
+            ADD FOREIGN KEY (i) REFERENCES p (i)       | true
+            ADD FOREIGN KEY (i) REFERENCES `o`.p (i)   | false
+            RENAME o.t                                 | false
+            /*!80000 FORCE */                          | false
+            """)
+    void multiValuedIndexRunsUnchangedOnlyWithinItsDatabase(String clause, boolean local) {
+        ByteBuf event = statement("ALTER TABLE é ADD KEY ((CAST(j AS DATE ARRAY))), " + clause)
+                .event();
+        LoggedStatement statement = new LoggedStatement(event, false, false);
+
+        assertThat(statement.isLocalArrayIndex(statement.head())).isEqualTo(local);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE TABLE x.t LIKE ~a",
+                "CREATE VIEW x.v AS SELECT a, b FROM ~a, x.b JOIN (~c, ~`d`) ON f(a, b) WHERE a LIKE b ORDER BY a, b",
+                "CREATE VIEW x.v AS WITH c (n) AS (SELECT 1) SELECT TRIM(a FROM b) FROM c, (SELECT 1 FROM ~a) b"
+            })
+    void tablesOfTheDefaultDatabaseAreQualified(String marked) {
+        String sql = marked.replace("~", "");
+
+        assertThat(TableQualifier.qualify(sql, new SqlTokens(sql, true), "~")).isEqualTo(marked);
     }
 
     @Test

@@ -51,6 +51,7 @@ final class HonestDdl {
             CREATE TABLE d.ø (i INT)
             USE information_schema
             DROP TABLE d.ø
+            CREATE VIEW d.ø AS SELECT engine FROM `engines` JOIN d.t ON EXTRACT(DAY FROM i) = 0
             USE d
             SET sql_mode = 'ANSI_QUOTES,NO_BACKSLASH_ESCAPES'
             CREATE TABLE "q\\" (i INT COMMENT 'x\\')
@@ -73,10 +74,24 @@ final class HonestDdl {
             SET sql_mode = DEFAULT
             """;
 
+    private static final String MYSQL = """
+            CREATE TABLE mé (i INT KEY, j JSON, KEY ((CAST(j AS UNSIGNED ARRAY)))) COMMENT 'it\\'s'
+            CREATE INDEX é ON mé ((CAST(j->'$.a' AS CHAR(9) ARRAY)))
+            CREATE TABLE né (i INT) /* 😀 */ -- 😀
+            CREATE DATABASE d_é
+            CREATE TABLE d_é.é (i INT)
+            ALTER DATABASE d_é READ ONLY = 1
+            USE d_é
+            CREATE TABLE d.ré LIKE é
+            ALTER DATABASE d_é READ ONLY = 0
+            DROP DATABASE d_é
+            USE d
+            """;
+
     private HonestDdl() {}
 
     static List<String> statements() {
-        return (COMMON + (EngineUnderTest.isMySql() ? "" : MARIADB)).lines().toList();
+        return (COMMON + (EngineUnderTest.isMySql() ? MYSQL : MARIADB)).lines().toList();
     }
 
     /** Returns everything that the statements change. */
