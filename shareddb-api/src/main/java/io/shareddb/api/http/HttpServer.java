@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
@@ -29,6 +30,7 @@ import org.xnio.OptionMap;
 import org.xnio.Options;
 import org.xnio.StreamConnection;
 import org.xnio.Xnio;
+import org.xnio.XnioExecutor;
 import org.xnio.XnioWorker;
 import org.xnio.channels.AcceptingChannel;
 
@@ -44,7 +46,6 @@ public final class HttpServer implements AutoCloseable {
     private static final int MAX_ANONYMOUS_CONNECTIONS = 500;
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
-    private static final long MAX_ENTITY_BYTES = 1 << 20;
     private static final int REQUEST_TIMEOUT_MILLIS = 30_000;
     private static final int IDLE_TIMEOUT_MILLIS = 120_000;
 
@@ -97,7 +98,27 @@ public final class HttpServer implements AutoCloseable {
             }
             next.proceed();
         });
+        if (!exchange.isRequestComplete()) {
+            exchange.addResponseCommitListener(HttpServer::limitDiscarding);
+        }
         shutdown.handleRequest(exchange);
+    }
+
+    /** Undertow discards the rest of a refused body, which keeps a reset from destroying the response. */
+    private static void limitDiscarding(HttpServerExchange exchange) {
+        if (!exchange.isRequestComplete()) {
+            Runnable closeIfEndless = () -> {
+                if (!exchange.isRequestComplete()) {
+                    IoUtils.safeClose(exchange.getConnection());
+                }
+            };
+            XnioExecutor.Key timer =
+                    exchange.getIoThread().executeAfter(closeIfEndless, REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            exchange.addExchangeCompleteListener((_, next) -> {
+                timer.remove();
+                next.proceed();
+            });
+        }
     }
 
     /** Replaces XNIO's own adapter, which logs an error if the server closes just after a burst of connections. */
@@ -120,7 +141,8 @@ public final class HttpServer implements AutoCloseable {
     private static OptionMap httpOptions() {
         return OptionMap.builder()
                 .set(UndertowOptions.BUFFER_PIPELINED_DATA, true)
-                .set(UndertowOptions.MAX_ENTITY_SIZE, MAX_ENTITY_BYTES)
+                // The readers of bodies have the limits, because Undertow cannot change that of a chunked body.
+                .set(UndertowOptions.MAX_ENTITY_SIZE, Long.MAX_VALUE)
                 .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, REQUEST_TIMEOUT_MILLIS)
                 .set(UndertowOptions.NO_REQUEST_TIMEOUT, IDLE_TIMEOUT_MILLIS)
                 .set(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)

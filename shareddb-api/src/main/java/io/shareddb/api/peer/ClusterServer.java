@@ -68,6 +68,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterServer.class);
     private static final int MAX_CONCURRENT_SNAPSHOTS = 2;
+    private static final int MAX_BODY_BYTES = 1 << 20;
 
     private final ClusterService service;
     private final Semaphore snapshotPermits = new Semaphore(MAX_CONCURRENT_SNAPSHOTS);
@@ -160,10 +161,14 @@ public final class ClusterServer implements AutoCloseable {
         }
     }
 
-    /** Reads a request's body, whose size the server limits. Closes the connection if the peer has gone. */
+    /** Reads a request's body. Closes the connection if the peer has gone, or the body is too large. */
     private static byte[] readBody(HttpServerExchange exchange) throws IOException {
         try {
-            return exchange.getInputStream().readAllBytes();
+            byte[] body = exchange.getInputStream().readNBytes(MAX_BODY_BYTES + 1);
+            if (body.length > MAX_BODY_BYTES) {
+                throw new IOException("the request body is larger than 1 MB");
+            }
+            return body;
         } catch (IOException e) {
             exchange.getConnection().close();
             throw e;

@@ -5,7 +5,7 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.undertow.io.Receiver;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.server.RequestTooBigException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -52,21 +52,27 @@ final class RequestBodyReader {
         XnioExecutor.Key timer = exchange.getIoThread()
                 .executeAfter(
                         () -> IoUtils.safeClose(exchange.getConnection()), timeout.toMillis(), TimeUnit.MILLISECONDS);
-        exchange.getRequestReceiver()
-                .receiveFullBytes(
-                        (current, body) -> {
-                            timer.remove();
-                            next.handle(current, body);
-                        },
-                        (current, failure) -> {
-                            timer.remove();
-                            JsonResponses.sendProblem(
-                                    current.setPersistent(false),
-                                    failure instanceof RequestTooBigException
-                                            ? tooLarge()
-                                            : Problem.badRequest(
-                                                    "cannot read the request body: " + failure.getMessage()));
-                        });
+        Receiver receiver = exchange.getRequestReceiver();
+        receiver.setMaxBufferSize(MAX_BYTES);
+        receiver.receiveFullBytes(
+                (current, body) -> {
+                    timer.remove();
+                    next.handle(current, body);
+                },
+                (current, failure) -> {
+                    timer.remove();
+                    refuse(current, failure);
+                });
+    }
+
+    private static void refuse(HttpServerExchange exchange, IOException failure) {
+        if (failure instanceof Receiver.RequestToLargeException) {
+            JsonResponses.sendProblem(exchange, tooLarge());
+        } else {
+            JsonResponses.sendProblem(
+                    exchange.setPersistent(false),
+                    Problem.badRequest("cannot read the request body: " + failure.getMessage()));
+        }
     }
 
     private void reserveMemory(HttpServerExchange exchange) {

@@ -43,7 +43,6 @@ final class Uploads {
      * value of the query parameter {@code name}.
      */
     static InputStream open(HttpServerExchange exchange, Map<String, String> query) throws IOException {
-        exchange.setMaxEntitySize(Long.MAX_VALUE);
         if (HttpContinue.requiresContinueResponse(exchange)) {
             HttpContinue.sendContinueResponseBlocking(exchange);
         }

@@ -13,6 +13,7 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +21,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +37,8 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests requests that try to exhaust or deceive the server. */
 class EndpointHandlerTest {
@@ -82,8 +90,10 @@ class EndpointHandlerTest {
                 "/v1/count",
                 Scope.NONE,
                 request -> Response.json(request.body().readAllBytes().length));
+        Endpoint upload =
+                Endpoint.of("POST", "/v1/upload", Scope.NONE, (Endpoint.UploadHandler) count.handler()::handle);
         EndpointHandler handler = new EndpointHandler(
-                List.of(count, Endpoint.get("/v1/failing", Scope.NONE, EndpointHandlerTest::failAfterBytes)),
+                List.of(count, upload, Endpoint.get("/v1/failing", Scope.NONE, EndpointHandlerTest::failAfterBytes)),
                 exchange -> new Caller("", Scope.NONE, "127.0.0.1", null),
                 new SingleNode(),
                 (caller, client, endpoint, request, body, subject, problem) -> {},
@@ -135,6 +145,35 @@ class EndpointHandlerTest {
     void oversizedBodyIsRejectedBeforeItArrives() throws Exception {
         try (Socket large = send("Content-Length: 2000000\r\n", 10)) {
             assertThat(firstLine(large)).startsWith("HTTP/1.1 413");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_100_000, 30_000_000})
+    void clientThatSendsAnOversizedBodyBeforeItReadsGetsTheRefusal(int bytes) throws Exception {
+        server.close();
+        start(Duration.ofMinutes(1));
+        try (Socket chunked = send("Transfer-Encoding: chunked\r\n", 0)) {
+            OutputStream out = chunked.getOutputStream();
+            out.write((Integer.toHexString(bytes) + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            out.write(new byte[bytes]);
+            out.write("\r\n0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(firstLine(chunked)).startsWith("HTTP/1.1 413");
+        }
+        try (Socket announced = send("Content-Length: " + bytes + "\r\n", bytes)) {
+            assertThat(firstLine(announced)).startsWith("HTTP/1.1 413");
+        }
+    }
+
+    @Test
+    void chunkedUploadMayExceedTheLimitOfOtherBodies() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + server.address().getPort() + "/v1/upload"))
+                .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[3_000_000])))
+                .build();
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            assertThat(client.send(request, BodyHandlers.ofString()).body()).isEqualTo("3000000");
         }
     }
 
