@@ -112,6 +112,12 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
         return send(address, "GET", "/v1/node", new byte[0], RESPONSE_TIMEOUT, PeerReport.class);
     }
 
+    @Override
+    public CompletionStage<PeerReport> pollReport(PeerAddress address) {
+        ClassicHttpRequest request = new BasicClassicHttpRequest("GET", "/v1/node");
+        return send(address, request, Use.POLL, RESPONSE_TIMEOUT, PeerReport.class);
+    }
+
     /** Each watch has its own thread. A renewal of this node's certificates ends it, like a pooled connection. */
     @Override
     public CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
@@ -247,9 +253,15 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
         if (body.length > 0) {
             request.setEntity(new ByteArrayEntity(body, ContentType.APPLICATION_JSON));
         }
-        return BlockingCalls.start(self + "-peer-request", () -> call(address, request, timeout))
+        return send(address, request, Use.CALL, timeout, responseType);
+    }
+
+    private <T> CompletionStage<T> send(
+            PeerAddress address, ClassicHttpRequest request, Use use, Duration timeout, Class<T> responseType) {
+        Duration handshake = use == Use.POLL ? HandshakeTimeouts.MAX_TIMEOUT : Duration.ZERO;
+        return BlockingCalls.start(self + "-peer-request", () -> call(address, request, use, timeout))
                 // The request's own timeout applies only until the response headers arrive.
-                .orTimeout(timeout.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.multipliedBy(2).plus(handshake).toMillis(), TimeUnit.MILLISECONDS)
                 .handle((reply, failure) -> {
                     if (failure != null) {
                         throw unreachable(address, failure);
@@ -264,8 +276,8 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     @SuppressWarnings("ArrayRecordComponent") // The array is never compared or modified.
     private record Reply(int status, byte[] body) {}
 
-    private Reply call(PeerAddress address, ClassicHttpRequest request, Duration timeout) throws IOException {
-        try (Response response = transport.send(address, request, Use.CALL, timeout)) {
+    private Reply call(PeerAddress address, ClassicHttpRequest request, Use use, Duration timeout) throws IOException {
+        try (Response response = transport.send(address, request, use, timeout)) {
             return new Reply(response.status(), response.readAllBytes());
         }
     }

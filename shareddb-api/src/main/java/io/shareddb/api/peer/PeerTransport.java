@@ -14,6 +14,8 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -48,6 +50,7 @@ final class PeerTransport implements AutoCloseable {
     private final Dialer dialer;
     private final Optional<NodeTls> tls;
     private final HttpRequestExecutor executor = new HttpRequestExecutor();
+    private final HandshakeTimeouts handshakes = new HandshakeTimeouts(CONNECT_TIMEOUT);
     private final Future<?> evictor;
 
     // The callers limit the connections. A limit here would make a short request wait for long ones.
@@ -58,6 +61,8 @@ final class PeerTransport implements AutoCloseable {
     enum Use {
         /** Short requests, which share connections. */
         CALL,
+        /** A call that may be late. It waits longer for a slow peer's handshake, and other calls reuse the result. */
+        POLL,
         /** One long response. Its connection is new, because an idle one may be dead and its timeout is long. */
         STREAM
     }
@@ -89,12 +94,13 @@ final class PeerTransport implements AutoCloseable {
     /**
      * Sends a request, and returns the response when its headers have arrived. The caller must close the response.
      *
-     * @param timeout limits the wait for the headers, and then each read of the body
+     * @param timeout limits the wait for the headers, and then each read of the body. Only for a call does the wait
+     *     include the handshake.
      * @throws SocketTimeoutException if a timeout expires
      */
     Response send(PeerAddress address, ClassicHttpRequest request, Use use, Duration timeout) throws IOException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        Route route = new Route(address, use, renewals());
+        Route route = new Route(address, use == Use.POLL ? Use.CALL : use, renewals());
         PoolEntry<Route, PeerConnection> lease = lease(route);
         PeerConnection connection = lease.getConnection();
         try {
@@ -102,7 +108,10 @@ final class PeerTransport implements AutoCloseable {
                 lease.discardConnection(CloseMode.IMMEDIATE);
                 connection = new PeerConnection();
                 lease.assignConnection(connection); // From now on, closing the pool ends the attempt.
-                connect(connection, route, deadlineNanos);
+                connect(connection, address, use, deadlineNanos);
+                if (use != Use.CALL) {
+                    deadlineNanos = System.nanoTime() + timeout.toNanos();
+                }
             }
             return exchange(lease, connection, request, deadlineNanos, timeout);
         } catch (IOException e) {
@@ -129,19 +138,29 @@ final class PeerTransport implements AutoCloseable {
         }
     }
 
-    private void connect(PeerConnection connection, Route route, long deadlineNanos) throws IOException {
+    private void connect(PeerConnection connection, PeerAddress address, Use use, long deadlineNanos)
+            throws IOException {
         if (pool.isShutdown()) {
             throw new IOException(STOPPING);
         }
-        PeerAddress address = route.address();
         InetSocketAddress peer = InetSocketAddress.createUnresolved(address.host(), address.port());
         dialer.connect(connection.socket(), peer, CONNECT_TIMEOUT, remaining(deadlineNanos));
         SilenceLimit.LONG_WORK.applyTo(connection.socket());
         if (tls.isPresent()) {
-            // The kernel of a paused peer still accepts connections, and a call must not wait long for that peer.
-            Duration timeout = route.use() == Use.CALL ? CONNECT_TIMEOUT : remaining(deadlineNanos);
+            Duration timeout = switch (use) {
+                case CALL -> CONNECT_TIMEOUT; // The kernel of a paused peer still accepts connections.
+                case POLL -> handshakes.of(address);
+                case STREAM -> Collections.max(List.of(handshakes.of(address), remaining(deadlineNanos)));
+            };
             connection.setSocketTimeout(Timeout.of(timeout));
-            connection.secure(address, tls.get());
+            long startNanos = System.nanoTime();
+            try {
+                connection.secure(address, tls.get());
+            } finally {
+                if (use != Use.CALL) {
+                    handshakes.record(address, Duration.ofNanos(System.nanoTime() - startNanos));
+                }
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.shareddb.log.io.BlockingCalls;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.transport.Dialer;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +30,7 @@ import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -183,6 +185,33 @@ class PeerTransportTest {
         }
     }
 
+    @Test
+    @Tag(Tags.SLOW)
+    void pollOutwaitsTheHandshakeThatAnotherOneHasAbandonedAndCallsReuseIt() throws IOException {
+        NodeTls tls = NodeTls.ofSecret("node", new byte[] {1}, Optional.empty());
+        try (PeerTransport secure = new PeerTransport(SELF, new Dialer(), Optional.of(tls))) {
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> send(secure, Use.POLL, LONG)).isInstanceOf(SocketTimeoutException.class);
+                listener.accept().close();
+            }
+
+            CompletableFuture<String> poll = start(secure, Use.POLL);
+            try (SSLSocket peer =
+                    (SSLSocket) tls.context().getSocketFactory().createSocket(listener.accept(), "", 0, true)) {
+                // The peer is late by the usual timeout, which this call waits for.
+                assertThatThrownBy(() -> send(secure, Use.CALL, LONG)).isInstanceOf(SocketTimeoutException.class);
+                peer.setUseClientMode(false);
+                peer.setSSLParameters(tls.parameters());
+                answer(peer, OK);
+                assertThat(poll.join()).isEqualTo("ok");
+
+                CompletableFuture<String> call = start(secure, Use.CALL);
+                answer(peer, OK);
+                assertThat(call.join()).isEqualTo("ok");
+            }
+        }
+    }
+
     /** A recovery waits for a peer that refuses this node, but not for one that is unreachable. */
     @Test
     void writeThatFailsBecauseThePeerRejectsTheCertificateIsAFailureOfTls() throws IOException {
@@ -222,8 +251,12 @@ class PeerTransportTest {
     }
 
     private CompletableFuture<String> start(Use use) {
+        return start(transport, use);
+    }
+
+    private CompletableFuture<String> start(PeerTransport sender, Use use) {
         return BlockingCalls.start("test", () -> {
-            try (Response response = send(transport, use, LONG)) {
+            try (Response response = send(sender, use, LONG)) {
                 return new String(response.readAllBytes(), US_ASCII);
             }
         });

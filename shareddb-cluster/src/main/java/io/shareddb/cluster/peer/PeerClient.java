@@ -14,6 +14,11 @@ public interface PeerClient {
     /** Fetches the identity and status of the node at {@code address}. */
     CompletionStage<PeerReport> fetchReport(PeerAddress address);
 
+    /** Like {@link #fetchReport}, but waits longer for a connection if the earlier ones to that peer were slow. */
+    default CompletionStage<PeerReport> pollReport(PeerAddress address) {
+        return fetchReport(address);
+    }
+
     /**
      * Passes the current report of a node to {@code listener}, at once and then at least every 1.5 s, until the
      * listener returns false. The watch may also end after any report, and the caller then starts a new one.

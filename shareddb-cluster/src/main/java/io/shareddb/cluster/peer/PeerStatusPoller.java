@@ -133,7 +133,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                     })
                     .whenComplete((_, failure) -> onRequestEnded(address, null, failure));
         } else {
-            client.fetchReport(address).whenComplete((report, failure) -> onRequestEnded(address, report, failure));
+            client.pollReport(address).whenComplete((report, failure) -> onRequestEnded(address, report, failure));
         }
     }
 

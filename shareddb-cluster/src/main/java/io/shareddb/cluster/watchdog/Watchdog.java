@@ -148,10 +148,10 @@ public final class Watchdog {
         }
         boolean replaced = view.leader().equals(Optional.of(node.selfId())) && hasLaterEpoch(otherLeader, view.epoch());
         if (hasElapsed(replaced ? leaderTimeout : logTimeout, pingSentNanos)) {
-            return Optional.of("its Raft log makes no progress, probably because its disk does not respond");
+            return Optional.of("its Raft log makes no progress");
         }
         if (hasElapsed(PUBLICATION_TIMEOUT, viewCurrentNanos)) {
-            return Optional.of("it waits for its engine or its disk, and has not reacted to a change of the leader");
+            return Optional.of("it has not reacted to a change of the leader");
         }
         return Optional.empty();
     }
