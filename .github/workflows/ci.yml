@@ -49,7 +49,7 @@ jobs:
             target/*.log
             **/target/*-reports/
 
-  # Only imitation and qemu have preceded these jobs. See "Platforms" in docs/how-to/install.md.
+  # These jobs cover the other "Platforms" of docs/how-to/install.md.
   platform:
     strategy:
       fail-fast: false

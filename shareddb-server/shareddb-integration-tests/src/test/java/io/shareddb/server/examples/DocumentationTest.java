@@ -65,6 +65,10 @@ class DocumentationTest {
         assertThat(Path.of("../../docs/how-to/test.md")).content().contains(example);
     }
 
+    private static boolean hasPage(Path directory) {
+        return Files.exists(directory.resolve("README.md")) || Files.exists(directory.resolve("DESIGN.md"));
+    }
+
     /** Returns the pages of the modules, {@code docs} and {@code bench}, without entering build output or data. */
     private static List<Path> pages(Path directory) throws IOException {
         List<Path> pages = new ArrayList<>();
@@ -73,7 +77,7 @@ class DocumentationTest {
             for (Path entry : entries) {
                 if (entry.toString().endsWith(".md")) {
                     pages.add(entry);
-                } else if (Files.isDirectory(entry) && (inDocs || Files.exists(entry.resolve("README.md")))) {
+                } else if (Files.isDirectory(entry) && (inDocs || hasPage(entry))) {
                     pages.addAll(pages(entry));
                 }
             }
