@@ -1,5 +1,6 @@
 package io.shareddb.api.http;
 
+import io.undertow.util.Headers;
 import io.shareddb.log.tls.NodeTls;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
@@ -98,10 +99,16 @@ public final class HttpServer implements AutoCloseable {
             }
             next.proceed();
         });
-        if (!exchange.isRequestComplete()) {
-            exchange.addResponseCommitListener(HttpServer::limitDiscarding);
-        }
+        exchange.addResponseCommitListener(HttpServer::announceClose);
+        exchange.addResponseCommitListener(HttpServer::limitDiscarding);
         shutdown.handleRequest(exchange);
+    }
+
+    /** Undertow omits this header from a response without a body, so a client would reuse the closing connection. */
+    private static void announceClose(HttpServerExchange exchange) {
+        if (!exchange.isPersistent()) {
+            exchange.getResponseHeaders().put(Headers.CONNECTION, Headers.CLOSE.toString());
+        }
     }
 
     /** Undertow discards the rest of a refused body, which keeps a reset from destroying the response. */

@@ -47,6 +47,21 @@ class HttpServerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {200, 204, 304})
+    @Timeout(60)
+    void lastResponseOfAConnectionAnnouncesItsEnd(int status) throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (HttpServer server = HttpServer.start(
+                        new InetSocketAddress(loopback, 0),
+                        exchange -> exchange.setPersistent(false).setStatusCode(status));
+                Socket client = new Socket(loopback, server.address().getPort())) {
+            sendHeaders(client, 0);
+
+            assertThat(client.getInputStream().readAllBytes()).asString().containsOnlyOnce("Connection: close");
+        }
+    }
+
     @Test
     @Timeout(60)
     void secondCloseReturns() {
