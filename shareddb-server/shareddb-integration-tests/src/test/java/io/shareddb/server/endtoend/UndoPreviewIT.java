@@ -119,11 +119,11 @@ class UndoPreviewIT {
     void abandonedPreviewReleasesItsRows() throws Exception {
         db.execute("CREATE TABLE t (id INT PRIMARY KEY, a INT)", "INSERT INTO t VALUES (1, 0), (2, 0)");
         String mistake = commit("UPDATE t SET a = 1");
-        String secondRow = "SELECT id FROM t WHERE id = 2 FOR UPDATE SKIP LOCKED";
+        String firstRow = "SELECT id FROM t WHERE id = 1 FOR UPDATE SKIP LOCKED";
         try (Connection blocker = cluster.leader().connect(db.name());
                 Statement lock = blocker.createStatement()) {
             lock.execute("BEGIN");
-            lock.execute("UPDATE t SET a = 2 WHERE id = 1"); // The preview reaches this row last, and waits for it.
+            lock.execute("UPDATE t SET a = 2 WHERE id = 2"); // The preview reaches this row last, and waits for it.
             try (Socket client = new Socket(
                     InetAddress.getLoopbackAddress(),
                     URI.create(cluster.leader().url()).getPort())) {
@@ -135,13 +135,13 @@ class UndoPreviewIT {
                 Poll.until(
                         "the preview locks a row",
                         LOCK_TIMEOUT,
-                        () -> db.column(secondRow).isEmpty());
+                        () -> db.column(firstRow).isEmpty());
             }
 
             Poll.until(
                     "the row is released",
                     LOCK_TIMEOUT,
-                    () -> !db.column(secondRow).isEmpty());
+                    () -> !db.column(firstRow).isEmpty());
         }
         assertThat(db.column("SELECT a FROM t")).containsExactly("1", "1");
     }

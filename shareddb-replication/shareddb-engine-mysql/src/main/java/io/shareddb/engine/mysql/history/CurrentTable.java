@@ -22,6 +22,8 @@ import java.util.Map;
  * @param types the type of each column, in the form of {@link ColumnTypeName} for numeric and temporal types
  * @param generated the names of the generated columns
  * @param autoUpdated the names of the columns with {@code ON UPDATE CURRENT_TIMESTAMP}
+ * @param primaryKey the names of the primary key's columns; empty if there is no such key
+ * @param hasForeignKeys whether the table is the parent or the child of a foreign key
  * @param cascades the foreign keys that delete or null other rows when this table's rows change
  * @param charsets the character set of each collation that the table used when the transaction ran
  */
@@ -32,6 +34,8 @@ record CurrentTable(
         List<String> generated,
         List<String> autoUpdated,
         boolean hasTriggers,
+        List<String> primaryKey,
+        boolean hasForeignKeys,
         List<ForeignKey> cascades,
         Map<Integer, String> charsets) {
 
@@ -49,6 +53,7 @@ record CurrentTable(
                 tableMap.columns().stream().map(RowColumn::collation).distinct().toList()) {
             charsets.put(collation, catalog.characterSet(collation));
         }
+        List<ForeignKey> references = catalog.foreignKeysTo(database, name);
         return new CurrentTable(
                 catalog.table(database, name).orElse(new TableName(database, name, "", "")),
                 columns.stream().map(Column::name).toList(),
@@ -60,9 +65,12 @@ record CurrentTable(
                         .map(Column::name)
                         .toList(),
                 !catalog.triggers(database, name).isEmpty(),
-                catalog.foreignKeysTo(database, name).stream()
-                        .filter(CurrentTable::deletesOrNulls)
+                catalog.indexes(database, name).stream()
+                        .filter(index -> index.name().equals("PRIMARY"))
+                        .flatMap(index -> index.columns().stream())
                         .toList(),
+                !references.isEmpty() || !catalog.foreignKeys(database, name).isEmpty(),
+                references.stream().filter(CurrentTable::deletesOrNulls).toList(),
                 charsets);
     }
 

@@ -3,8 +3,6 @@ package io.shareddb.engine.mysql.history;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.shareddb.engine.mysql.changes.EventCursor;
-import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
@@ -16,11 +14,8 @@ import io.shareddb.protocol.wire.Fields;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,35 +38,20 @@ public record LoggedRow(
     private static final int TABLE_ID_BYTES = 6;
     private static final int END_OF_STATEMENT_FLAG = 1;
 
-    /**
-     * Returns all row changes of {@code transaction} in order. The transaction must fit in memory. Performs blocking
-     * file I/O.
-     */
-    public static List<LoggedRow> readAll(TransactionRecord transaction) {
-        record Table(Bytes event, TableMapEvent map) {}
-        Map<Long, Table> tables = new HashMap<>();
+    /** Returns the changes of a rows event, which stays the caller's. {@code tableMap} describes {@code table}. */
+    static List<LoggedRow> read(ByteBuf event, Bytes tableMap, TableMapEvent table) {
+        int type = EventHeader.type(event);
+        RowsEvent.Kind kind = RowsEvent.kind(type);
         List<LoggedRow> rows = new ArrayList<>();
-        EventCursor events = new EventCursor(transaction);
-        while (events.next() && !events.isTooLargeToDecode()) {
-            ByteBuf event = events.view();
-            int type = events.type();
-            RowsEvent.Kind kind = RowsEvent.kind(type);
-            if (type == EventType.TABLE_MAP) {
-                TableMapEvent map = TableMapEvent.read(event, Checksum.CRC32);
-                tables.put(map.tableId(), new Table(Bytes.of(event), map));
-            } else if (kind != null) {
-                Table table = Objects.requireNonNull(tables.get(RowsEvent.tableId(event, Checksum.CRC32)));
-                Iterator<RowImage> images =
-                        RowsEvent.images(event, Checksum.CRC32, table.map()).iterator();
-                while (images.hasNext()) {
-                    rows.add(new LoggedRow(
-                            table.event(),
-                            table.map().columns().size(),
-                            type >= EventType.WRITE_ROWS,
-                            kind == RowsEvent.Kind.INSERT ? null : images.next(),
-                            kind == RowsEvent.Kind.DELETE ? null : images.next()));
-                }
-            }
+        Iterator<RowImage> images =
+                RowsEvent.images(event, Checksum.CRC32, table).iterator();
+        while (images.hasNext()) {
+            rows.add(new LoggedRow(
+                    tableMap,
+                    table.columns().size(),
+                    type >= EventType.WRITE_ROWS,
+                    kind == RowsEvent.Kind.INSERT ? null : images.next(),
+                    kind == RowsEvent.Kind.DELETE ? null : images.next()));
         }
         return rows;
     }
@@ -81,7 +61,7 @@ public record LoggedRow(
      *
      * @param format the format description event of the binlog
      */
-    public List<String> setupStatements(ByteBuffer format) {
+    static List<String> setupStatements(ByteBuffer format, boolean version2) {
         String description = binlogStatement(Unpooled.wrappedBuffer(format));
         // After a format description event, MySQL expects gtid_next to be set.
         return version2 ? List.of(description, "SET gtid_next = 'AUTOMATIC'") : List.of(description);
@@ -94,6 +74,24 @@ public record LoggedRow(
      * @param to the new image, or null to delete the row
      */
     public String statement(@Nullable RowImage from, @Nullable RowImage to, boolean foreignKeyChecks) {
+        return statement(from, to, images(from, to).toList(), foreignKeyChecks);
+    }
+
+    /** Returns a {@code BINLOG} statement that reverses changes of one kind to one table, in the order of the list. */
+    static String inverseOf(List<LoggedRow> rows, boolean foreignKeyChecks) {
+        LoggedRow first = rows.getFirst();
+        List<RowImage> images =
+                rows.stream().flatMap(row -> images(row.after(), row.before())).toList();
+        return first.statement(first.after(), first.before(), images, foreignKeyChecks);
+    }
+
+    private static Stream<RowImage> images(@Nullable RowImage from, @Nullable RowImage to) {
+        return Stream.concat(Stream.ofNullable(from), Stream.ofNullable(to));
+    }
+
+    /** Returns a statement for {@code allImages}, which have the same columns as the first row's images. */
+    private String statement(
+            @Nullable RowImage from, @Nullable RowImage to, List<RowImage> allImages, boolean foreignKeyChecks) {
         ByteBuf map = tableMap.toByteBuf();
         ByteBuf body = Unpooled.buffer()
                 .writeBytes(map, EventHeader.BYTES, TABLE_ID_BYTES)
@@ -102,10 +100,8 @@ public record LoggedRow(
             body.writeShortLE(Short.BYTES); // The length of the extra data, which counts only this field.
         }
         Fields.writeLengthEncodedInt(body, columns);
-        List<RowImage> images =
-                Stream.concat(Stream.ofNullable(from), Stream.ofNullable(to)).toList();
-        images.forEach(image -> image.columns().write(body));
-        images.forEach(image -> image.content().write(body));
+        images(from, to).forEach(image -> image.columns().write(body));
+        allImages.forEach(image -> image.content().write(body));
         body.writeZero(Checksum.CRC32.bytes());
         // The write, update and delete events have consecutive type codes.
         int type =

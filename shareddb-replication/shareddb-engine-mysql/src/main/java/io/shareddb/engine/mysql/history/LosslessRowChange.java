@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
-import io.shareddb.log.history.TransactionRecord;
+import io.netty.buffer.ByteBuf;
+import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.row.JsonValue;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowsEvent;
@@ -10,9 +11,7 @@ import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param table the table definition at the time of the change
  * @param foreignKeyChecks whether the session that made the change checked foreign keys
- * @param needsBinaryJson whether the text of a JSON value before the change lacks the types of its parts
  */
-public record LosslessRowChange(
-        TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks, boolean needsBinaryJson) {
+public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks) {
     /** The value that an {@code ENUM} stores for invalid input. Engines display it like an empty label. */
     public static final Long ENUM_ERROR = 0L;
 
@@ -37,51 +34,37 @@ public record LosslessRowChange(
         }
     }
 
-    /**
-     * Returns the first row changes of {@code transaction}. The result has at most {@code limit} changes and uses at
-     * most about {@code maxBytes} of heap.
-     */
-    public static List<LosslessRowChange> readAll(TransactionRecord transaction, int limit, long maxBytes) {
+    /** Returns the changes of a rows event, which stays the caller's. */
+    static List<LosslessRowChange> read(ByteBuf event, TableMapEvent table) {
+        boolean foreignKeyChecks = RowsEvent.checksForeignKeys(event, Checksum.CRC32);
         List<LosslessRowChange> changes = new ArrayList<>();
-        Map<Long, TableMapEvent> tables = new HashMap<>();
-        TransactionDecoder.read(transaction, Long.MAX_VALUE, new TransactionDecoder.Listener() {
-            private boolean foreignKeyChecks = true;
-            private long bytes;
-
-            @Override
-            public TableMapEvent decodeAs(TableMapEvent logged) {
-                tables.put(logged.tableId(), logged);
-                List<RowColumn> columns = logged.columns().stream()
-                        .map(LosslessRowChange::rawColumn)
-                        .toList();
-                return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
-            }
-
-            @Override
-            public void onForeignKeyChecks(boolean enabled) {
-                foreignKeyChecks = enabled;
-            }
-
-            @Override
-            public void onRow(TableMapEvent rawTable, RowsEvent.Change raw) {
-                if (!isDone()) {
-                    TableMapEvent table = tables.getOrDefault(rawTable.tableId(), rawTable);
-                    bytes += TransactionDecoder.heapBytes(raw.before()) + TransactionDecoder.heapBytes(raw.after());
-                    changes.add(new LosslessRowChange(
-                            table,
-                            new RowsEvent.Change(
-                                    raw.kind(), decodeValues(table, raw.before()), decodeValues(table, raw.after())),
-                            foreignKeyChecks,
-                            hasTypedJson(table, raw.before())));
-                }
-            }
-
-            @Override
-            public boolean isDone() {
-                return changes.size() >= limit || bytes > maxBytes;
-            }
+        RowsEvent.read(event, Checksum.CRC32, rawTable(table), raw -> {
+            var change = new RowsEvent.Change(
+                    raw.kind(), decodeValues(table, raw.before()), decodeValues(table, raw.after()));
+            changes.add(new LosslessRowChange(table, change, foreignKeyChecks));
         });
         return changes;
+    }
+
+    /** Returns whether the text of a JSON value before a change of {@code event} lacks the types of its parts. */
+    static boolean needsBinaryJson(ByteBuf event, TableMapEvent table) {
+        if (table.columns().stream().noneMatch(column -> column.type() == ColumnType.JSON)) {
+            return false;
+        }
+        List<RowsEvent.Change> changes = new ArrayList<>();
+        RowsEvent.read(event, Checksum.CRC32, rawTable(table), changes::add);
+        return changes.stream().anyMatch(raw -> hasTypedJson(table, raw.before()));
+    }
+
+    /** Estimates the memory that both rows use. */
+    long heapBytes() {
+        return TransactionDecoder.heapBytes(change.before()) + TransactionDecoder.heapBytes(change.after());
+    }
+
+    private static TableMapEvent rawTable(TableMapEvent table) {
+        List<RowColumn> columns =
+                table.columns().stream().map(LosslessRowChange::rawColumn).toList();
+        return new TableMapEvent(table.tableId(), table.database(), table.table(), columns, table.key());
     }
 
     private static boolean hasTypedJson(TableMapEvent table, @Nullable List<@Nullable Object> row) {

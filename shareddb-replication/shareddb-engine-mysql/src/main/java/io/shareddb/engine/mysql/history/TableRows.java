@@ -167,6 +167,16 @@ final class TableRows {
         update(sql, values);
     }
 
+    /** Returns whether the row has a value whose text does not identify it. */
+    boolean isAmbiguous(List<@Nullable Object> row) {
+        for (int column : writableColumns) {
+            if (isEnumError(column, row) || isEmptyLabel(column, row)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isEnumError(int column, List<@Nullable Object> row) {
         return table.columns().get(column).type() == ColumnType.ENUM
                 && LosslessRowChange.ENUM_ERROR.equals(row.get(column));
@@ -187,7 +197,7 @@ final class TableRows {
         return names.stream().map(Quoting::identifier).collect(Collectors.joining(", "));
     }
 
-    private String quotedColumn(int column) {
+    String quotedColumn(int column) {
         return Quoting.identifier(table.columns().get(column).name());
     }
 
@@ -230,7 +240,7 @@ final class TableRows {
      * Returns the SQL placeholder for a value. Text keeps the character set that its column had when the transaction
      * ran.
      */
-    private String placeholder(@Nullable Object value) {
+    String placeholder(@Nullable Object value) {
         return value instanceof LosslessRowChange.Text text
                 ? "_" + current.charsets().get(text.collation()) + " ?"
                 : "?";
@@ -257,7 +267,7 @@ final class TableRows {
                         .anyMatch(String.valueOf(warning.getMessage())::contains);
     }
 
-    private static void bind(PreparedStatement statement, List<@Nullable Object> values) throws SQLException {
+    static void bind(PreparedStatement statement, List<@Nullable Object> values) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
             Object value = values.get(i);
             if (value == null || RowValue.ABSENT.equals(value)) {

@@ -14,6 +14,7 @@ import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.binlog.row.RowsEvent.Change;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.packet.ColumnType;
+import io.shareddb.protocol.wire.Bytes;
 import java.sql.Connection;
 import java.sql.DataTruncation;
 import java.sql.SQLException;
@@ -58,8 +59,8 @@ final class TableUndo {
     private final boolean writesEvents;
     private final Function<String, RefusedException> cannotUndo;
     // The net number of rows that the plan adds (positive) or removes (negative), by row identity.
-    private final Map<List<@Nullable Object>, Integer> plannedRowCounts = new HashMap<>();
-    private final Map<List<@Nullable Object>, RowScope> scopes = new HashMap<>(); // By row identity.
+    private final Map<Bytes, Integer> plannedRowCounts = new HashMap<>();
+    private final RowBytes encoder = new RowBytes();
 
     private TableUndo(
             Connection connection,
@@ -90,7 +91,7 @@ final class TableUndo {
     /**
      * Opens a table after verifying that its current definition allows an undo.
      *
-     * @param needsBinaryJson whether that applies to one of the table's {@link LosslessRowChange changes}
+     * @param needsBinaryJson whether the text of a previous JSON value lacks the types of its parts
      * @param cannotUndo creates the exception for a table whose changes cannot be undone
      */
     static TableUndo open(
@@ -173,24 +174,57 @@ final class TableUndo {
                 : Optional.empty();
     }
 
-    /**
-     * Registers the next change in the transaction's order, and returns the scope of its row. All changes of one row
-     * share the scope, which is complete after the last call.
-     */
-    RowScope track(Change change) {
+    /** Adds the columns of a change to the scope of its row. */
+    void extend(RowScope scope, Change change) {
         List<@Nullable Object> before = change.before();
         List<@Nullable Object> after = change.after();
-        RowScope earlier = before == null ? null : scopes.remove(identity(before));
-        RowScope scope = earlier == null ? new RowScope() : earlier;
         if (before == null || after == null || wholeRowsReason().isPresent()) {
             scope.addWholeRow();
         } else {
             columnsThatDiffer(before, after).forEach(column -> scope.add(column, isAutoUpdated(column)));
         }
-        if (after != null) {
-            scopes.put(identity(after), scope);
+    }
+
+    List<Integer> writableColumns() {
+        return writableColumns;
+    }
+
+    BulkRows bulkRows() {
+        return new BulkRows(connection, table, current, rows);
+    }
+
+    /** Returns whether a failed statement changes nothing, and whether the logged key still identifies each row. */
+    boolean supportsBatches() {
+        return current.transactional()
+                && !table.key().isEmpty()
+                && writableColumns.containsAll(table.key())
+                && table.key().stream().map(this::columnName).toList().equals(current.primaryKey());
+    }
+
+    /** Returns whether a change can be undone together with others, provided that its row has not changed since. */
+    boolean fitsBatch(Change change) {
+        List<@Nullable Object> before = change.before();
+        List<@Nullable Object> after = change.after();
+        if ((before != null && rows.isAmbiguous(before)) || (after != null && rows.isAmbiguous(after))) {
+            return false;
         }
-        return scope;
+        return before == null
+                || after == null
+                || (identity(before).equals(identity(after))
+                        && cascades(after, before).isEmpty());
+    }
+
+    /** Describes the undo of a change whose row has not changed since. */
+    RowOutcome untouchedOutcome(UndoStep step) throws SQLException {
+        Optional<List<Difference>> currentRow = step.change().after() == null ? Optional.empty() : UNCHANGED;
+        return decide(step, currentRow, List.of(), RowScope::ofWholeRow, false);
+    }
+
+    void requireDeleted(int expected, int deleted) {
+        if (deleted != expected) {
+            throw cannotUndo.apply(
+                    "the keys of " + expected + " rows of " + table.name() + " select " + deleted + " rows");
+        }
     }
 
     private List<Integer> columnsThatDiffer(List<@Nullable Object> first, List<@Nullable Object> second) {
@@ -203,14 +237,15 @@ final class TableUndo {
      * Predicts the outcome of undoing one change without writing, and locks its row. The caller must pass the changes
      * in the order in which they would be undone.
      *
-     * @param scope the columns whose later changes are conflicts
+     * @param scope supplies the columns whose later changes are conflicts
      * @param force whether to write the row even if a later transaction changed it
      * @param changedTables the tables that the transaction changed, whose rows may be gone by the time this change is
      *     undone
      */
-    RowOutcome plan(Change change, RowScope scope, boolean force, Set<String> changedTables) throws SQLException {
-        List<@Nullable Object> before = change.before();
-        List<@Nullable Object> after = change.after();
+    RowOutcome plan(UndoStep step, Supplier<RowScope> scope, boolean force, Set<String> changedTables)
+            throws SQLException {
+        List<@Nullable Object> before = step.change().before();
+        List<@Nullable Object> after = step.change().after();
         if (before != null) {
             requireWritable(before);
         }
@@ -227,7 +262,7 @@ final class TableUndo {
             currentRow = compare(before, 0)
                     .filter(differences -> columnsOf(differences).stream().noneMatch(table.key()::contains));
         }
-        RowOutcome outcome = decide(change, currentRow, dependents, scope, force);
+        RowOutcome outcome = decide(step, currentRow, dependents, scope, force);
         if (outcome.write() != null) {
             Stream.ofNullable(after).forEach(row -> plannedRowCounts.merge(identity(row), -1, Integer::sum));
             Stream.ofNullable(before)
@@ -253,41 +288,34 @@ final class TableUndo {
     }
 
     /** Returns the values that identify a row: its key, or all writable columns if the table has no key. */
-    private List<@Nullable Object> identity(List<@Nullable Object> row) {
-        List<@Nullable Object> values = new ArrayList<>();
-        (table.key().isEmpty() ? writableColumns : table.key()).forEach(column -> values.add(row.get(column)));
-        return values;
+    Bytes identity(List<@Nullable Object> row) {
+        return encoder.of(row, table.key().isEmpty() ? writableColumns : table.key());
     }
 
-    /**
-     * Undoes one change. {@code scope} and {@code force} are those of {@link #plan}.
-     *
-     * @param logged supplies the same change in its binlog form; called only if {@link #writesEvents}
-     * @param untouched true if neither {@link #plan} nor an earlier step found a later change
-     */
-    RowOutcome undo(
-            LosslessRowChange lossless, Supplier<LoggedRow> logged, RowScope scope, boolean force, boolean untouched)
-            throws SQLException {
-        Change change = lossless.change();
-        List<@Nullable Object> before = change.before();
-        List<@Nullable Object> after = change.after();
-        List<@Nullable Object> targetRow = targetRow(change);
-        Optional<List<Difference>> currentRow;
-        if (untouched && current.transactional() && !writesEvents) {
-            currentRow = after == null ? Optional.empty() : UNCHANGED;
-        } else {
-            currentRow = after == null && table.key().isEmpty() ? Optional.empty() : compare(targetRow, 0);
+    /** Undoes one change. {@code scope} and {@code force} are those of {@link #plan}. */
+    RowOutcome undo(UndoStep step, Supplier<RowScope> scope, boolean force) throws SQLException {
+        List<@Nullable Object> before = step.change().before();
+        List<@Nullable Object> after = step.change().after();
+        if (before != null) {
+            requireWritable(before);
         }
+        List<@Nullable Object> targetRow = step.targetRow();
+        Optional<List<Difference>> currentRow =
+                after == null && table.key().isEmpty() ? Optional.empty() : compare(targetRow, 0);
         List<Conflict> dependents =
                 after != null && currentRow.isPresent() ? findDependents(after, before, Set.of()) : List.of();
-        RowOutcome outcome = decide(change, currentRow, dependents, scope, force);
+        RowOutcome outcome = decide(step, currentRow, dependents, scope, force);
         if (outcome.write() == null) {
             return outcome;
         }
         List<Integer> preserved = outcome.preservedColumns();
         String preservedDigest = rows.digest(targetRow, preserved);
         if (writesEvents) {
-            replay(logged.get(), currentRow.isPresent(), preserved, lossless.foreignKeyChecks());
+            replay(
+                    Objects.requireNonNull(step.logged()),
+                    currentRow.isPresent(),
+                    preserved,
+                    step.lossless().foreignKeyChecks());
             verify(before, preserved, preservedDigest);
             return outcome;
         }
@@ -311,24 +339,20 @@ final class TableUndo {
         }
     }
 
-    private static List<@Nullable Object> targetRow(Change change) {
-        return Objects.requireNonNull(change.after() == null ? change.before() : change.after());
-    }
-
     /**
      * Decides how to undo a change.
      *
-     * @param currentRow the differences of the current row from {@link #targetRow}, or empty if it does not exist
+     * @param currentRow the differences of the current row from {@link UndoStep#targetRow}, or empty if it does not exist
      */
     private RowOutcome decide(
-            Change change,
+            UndoStep step,
             Optional<List<Difference>> currentRow,
             List<Conflict> dependents,
-            RowScope scope,
+            Supplier<RowScope> scope,
             boolean force)
             throws SQLException {
-        List<@Nullable Object> before = change.before();
-        List<@Nullable Object> after = change.after();
+        List<@Nullable Object> before = step.change().before();
+        List<@Nullable Object> after = step.change().after();
         if (currentRow.isEmpty()) {
             List<Conflict> conflicts = after == null ? List.of() : List.of(conflict(after, "the row no longer exists"));
             // Without a key, a deleted row cannot be distinguished from a changed one.
@@ -336,7 +360,7 @@ final class TableUndo {
                     ? RowOutcome.skipped(conflicts)
                     : new RowOutcome(conflicts, insertion(before), "", List.of());
         }
-        List<@Nullable Object> targetRow = targetRow(change);
+        List<@Nullable Object> targetRow = step.targetRow();
         List<Difference> differences = currentRow.get();
         List<Conflict> conflicts = new ArrayList<>();
         List<Integer> preserved = new ArrayList<>();
@@ -344,7 +368,7 @@ final class TableUndo {
             conflicts.add(conflict(targetRow, "the row was inserted again"));
         } else {
             for (Difference difference : differences) {
-                if (scope.contains(difference.column())) {
+                if (scope.get().contains(difference.column())) {
                     conflicts.add(conflict(after, difference));
                 } else {
                     preserved.add(difference.column());
@@ -437,17 +461,13 @@ final class TableUndo {
      * are verified too, because the binlog does not record whether they were generated at the time. They are exempt if
      * the row keeps later changes, on which they may depend.
      */
-    private void verify(@Nullable List<@Nullable Object> expected, List<Integer> preserved, String preservedDigest)
+    void verify(@Nullable List<@Nullable Object> expected, List<Integer> preserved, String preservedDigest)
             throws SQLException {
         if (expected == null) {
             return;
         }
-        List<Integer> logged = visibleColumns.stream()
-                .filter(column -> writableColumns.contains(column)
-                        ? !preserved.contains(column)
-                        : preserved.isEmpty() && !RowValue.ABSENT.equals(expected.get(column)))
-                .toList();
-        Optional<List<Difference>> differences = rows.compare(expected, expected, logged, 0);
+        Optional<List<Difference>> differences =
+                rows.compare(expected, expected, verifiedColumns(expected, preserved), 0);
         if (differences.filter(List::isEmpty).isEmpty()) {
             throw cannotUndo.apply(table.name() + " " + formatKey(expected) + " cannot be set to its previous values"
                     + differences
@@ -460,9 +480,17 @@ final class TableUndo {
         }
     }
 
+    List<Integer> verifiedColumns(List<@Nullable Object> expected, List<Integer> preserved) {
+        return visibleColumns.stream()
+                .filter(column -> writableColumns.contains(column)
+                        ? !preserved.contains(column)
+                        : preserved.isEmpty() && !RowValue.ABSENT.equals(expected.get(column)))
+                .toList();
+    }
+
     /** Returns the foreign keys by which the engine deletes or nulls other rows if {@code from} becomes {@code to}. */
     List<ForeignKey> cascades(List<@Nullable Object> from, @Nullable List<@Nullable Object> to) {
-        if (to == null) {
+        if (to == null || current.cascades().isEmpty()) {
             return current.cascades();
         }
         Set<String> changed = IntStream.range(0, from.size())

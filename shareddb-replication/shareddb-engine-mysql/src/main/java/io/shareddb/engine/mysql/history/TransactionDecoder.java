@@ -81,7 +81,12 @@ public final class TransactionDecoder {
         }
         long bytes = OBJECT_OVERHEAD_BYTES * (2L + row.size());
         for (Object value : row) {
-            bytes += value instanceof Bytes binary ? binary.length() : value instanceof String text ? text.length() : 0;
+            bytes += switch (value) {
+                case Bytes binary -> binary.length();
+                case String text -> text.length();
+                case LosslessRowChange.Text text -> text.bytes().length();
+                case null, default -> 0;
+            };
         }
         return bytes;
     }
@@ -94,9 +99,6 @@ public final class TransactionDecoder {
         default TableMapEvent decodeAs(TableMapEvent logged) {
             return logged;
         }
-
-        /** Reports whether the following rows were written with {@code foreign_key_checks} enabled. */
-        default void onForeignKeyChecks(boolean enabled) {}
 
         /** Receives a statement that was logged as text. */
         default void onStatement(LoggedStatement statement) {}
@@ -133,7 +135,6 @@ public final class TransactionDecoder {
                 if (table == null) {
                     throw new MalformedPacketException("rows without a table map event");
                 }
-                listener.onForeignKeyChecks(RowsEvent.checksForeignKeys(event, Checksum.CRC32));
                 RowsEvent.read(event, Checksum.CRC32, table, change -> listener.onRow(table, change));
             }
             if (listener.isDone() || events.end() > maxBytes) {

@@ -4,6 +4,7 @@ import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.ForeignKey;
+import io.shareddb.engine.mysql.history.SpooledChanges.StepConsumer;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.sql.Undo;
 import io.shareddb.engine.sql.Undo.Columns;
@@ -12,15 +13,15 @@ import io.shareddb.engine.sql.Undo.RefusedException;
 import io.shareddb.engine.sql.Undo.Result;
 import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +31,12 @@ import org.jspecify.annotations.Nullable;
  * later transaction changed are conflicts. Not thread-safe.
  */
 public final class TransactionUndo {
-    private static final int MAX_ROWS = 100_000;
-    private static final int MAX_BYTES = 16 << 20;
-    private static final int MAX_ROWS_AS_EVENTS = 20_000;
-    private static final int MAX_BYTES_AS_EVENTS = 4 << 20;
+    private static final int MAX_ROWS = 5_000_000;
+
+    /** Limits the rows that a plan keeps in memory, and those whose search scans their table. */
+    private static final int MAX_SLOW_ROWS = 100_000;
+
+    private static final int MAX_PLANNED_BYTES = 16 << 20;
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "shareddb");
 
     private final SqlSession session;
@@ -41,32 +44,39 @@ public final class TransactionUndo {
     private final ByteBuffer formatDescription;
     private final TransactionRecord transaction;
     private final Undo.Options options;
+    private final SpooledChanges changes;
+    private final RowScopes scopes;
     private final Map<Long, TableUndo> tables = new HashMap<>();
-    private final Set<Long> tablesWithBinaryJson = new HashSet<>();
-    private final List<RowScope> scopes = new ArrayList<>(); // Has one element for each change.
-    private List<LosslessRowChange> changes = List.of();
-    private List<LoggedRow> loggedRows = List.of();
+    private Set<String> changedTables = Set.of();
+    private boolean foreignKeyChecks = true;
     private long irreversibleRows; // Counts the rows written to non-transactional tables.
 
-    private TransactionUndo(Undo.Request request) {
+    private TransactionUndo(Undo.Request request, SpooledChanges changes) {
         this.session = request.session();
         this.catalog = request.catalog();
         this.formatDescription = request.format();
         this.transaction = request.transaction();
         this.options = request.options();
+        this.changes = changes;
+        this.scopes = new RowScopes(changes, this::table, this::cannotUndo);
     }
 
     /** Implements {@link Undo#run}. */
     public static Result run(Undo.Request request) throws SQLException {
-        TransactionUndo undo = new TransactionUndo(request);
-        return request.dryRun() ? undo.preview() : undo.execute();
+        try (SpooledChanges changes = new SpooledChanges()) {
+            TransactionUndo undo = new TransactionUndo(request, changes);
+            undo.prepare();
+            return request.dryRun() ? undo.preview() : undo.execute();
+        } catch (IOException e) {
+            throw new RefusedException("cannot copy the transaction to a temporary file: " + e.getMessage(), 0);
+        }
     }
 
     /** Determines the effect without committing it. Only an actual write reveals a violated constraint. */
     private Result preview() throws SQLException {
         try {
-            UndoReport plan = plan();
-            return (plan.mayProceed() && canRollBack() ? undoAll(plan) : plan).toResult(null);
+            begin();
+            return (canRollBack() ? undoAll() : plan()).toResult(null);
         } finally {
             executeSql("ROLLBACK");
         }
@@ -75,16 +85,12 @@ public final class TransactionUndo {
     private Result execute() throws SQLException {
         boolean committed = false;
         try {
-            UndoReport report = plan();
+            begin();
             // The fingerprint comes from the same pass as in the preview.
-            if (!canRollBack()) {
-                requireConfirmed(report);
-            }
-            if (report.mayProceed()) {
-                report = undoAll(report);
-            }
-            if (canRollBack()) {
-                requireConfirmed(report);
+            UndoReport report = canRollBack() ? undoAll() : plan();
+            requireConfirmed(report);
+            if (!canRollBack() && report.mayProceed()) {
+                report = undoAll();
             }
             requireAllowed(report);
             executeSql("COMMIT");
@@ -128,18 +134,16 @@ public final class TransactionUndo {
                 report.conflictingRows());
     }
 
-    /** Decodes the transaction and compares its rows with the current rows. */
-    private UndoReport plan() throws SQLException {
-        changes = LosslessRowChange.readAll(transaction, MAX_ROWS, MAX_BYTES);
-        TransactionOverview overview = TransactionDecoder.overview(transaction, 2L * MAX_BYTES);
-        if (!overview.complete() || overview.rows() != changes.size()) {
-            throw cannotUndo("the transaction is too large (expected: at most " + MAX_ROWS + " rows, "
-                    + (MAX_BYTES >> 20) + " MB in total and 4 MB per row)");
+    /** Reads the transaction and the definitions of its tables, and refuses one that cannot be undone. */
+    private void prepare() throws SQLException, IOException {
+        TransactionOverview overview = TransactionDecoder.overview(transaction, Long.MAX_VALUE);
+        if (!overview.complete() || overview.rows() > MAX_ROWS) {
+            throw cannotUndo(
+                    "the transaction is too large (expected: at most " + MAX_ROWS + " rows, and 4 MB per row)");
         }
-        if (changes.isEmpty()) {
+        if (overview.rows() == 0) {
             throw cannotUndo("the transaction changed no rows, and schema changes cannot be undone");
         }
-
         if (overview.statements().stream()
                 .anyMatch(statement -> statement.text().startsWith("ROLLBACK"))) {
             throw cannotUndo("the transaction was fully or partly rolled back");
@@ -147,9 +151,45 @@ public final class TransactionUndo {
         if (overview.tables().stream().map(TableCounts::name).anyMatch(TransactionUndo::isSystemTable)) {
             throw cannotUndo("the transaction changed accounts, API tokens, secrets or the audit log");
         }
-        loggedRows = prepare();
+        changedTables = overview.tables().stream().map(TableCounts::name).collect(Collectors.toSet());
+        changes.load(transaction, overview.rows());
+        catalog.setAutoCommit(false); // Inside a transaction, the queries run on the leader.
+        for (TableMapEvent map : changes.tables(changedTables)) {
+            CurrentTable current = CurrentTable.read(catalog, map);
+            tables.put(
+                    map.tableId(),
+                    TableUndo.open(session.connection(), map, current, changes.needsBinaryJson(map), this::cannotUndo));
+        }
         if (tables.values().stream().allMatch(table -> table.current().table().isSequence())) {
             throw cannotUndo("the transaction only advanced a sequence, which cannot be undone");
+        }
+        requireFewSlowRows(overview);
+    }
+
+    private void requireFewSlowRows(TransactionOverview overview) {
+        if (!canRollBack() && (overview.rows() > MAX_SLOW_ROWS || transaction.eventBytes() > MAX_PLANNED_BYTES)) {
+            throw cannotUndo("the transaction is too large for non-transactional tables (expected: at most "
+                    + MAX_SLOW_ROWS + " rows and " + (MAX_PLANNED_BYTES >> 20) + " MB)");
+        }
+        Set<String> keyless = changes.tables(changedTables).stream()
+                .filter(table -> table.key().isEmpty())
+                .map(TableMapEvent::name)
+                .collect(Collectors.toSet());
+        long keylessRows = overview.tables().stream()
+                .filter(table -> keyless.contains(table.name()))
+                .mapToLong(TableCounts::rows)
+                .sum();
+        if (keylessRows > MAX_SLOW_ROWS) {
+            throw cannotUndo("the transaction is too large for tables without a primary key (expected: at most "
+                    + MAX_SLOW_ROWS + " rows)");
+        }
+    }
+
+    private void begin() throws SQLException {
+        if (tables.values().stream().anyMatch(TableUndo::writesEvents)) {
+            for (String sql : LoggedRow.setupStatements(formatDescription, changes.isVersion2())) {
+                executeSql(sql);
+            }
         }
         executeSql("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO,STRICT_ALL_TABLES,ALLOW_INVALID_DATES',"
                 + " sql_safe_updates=0, sql_auto_is_null=0, foreign_key_checks=1, unique_checks=1,"
@@ -161,23 +201,29 @@ public final class TransactionUndo {
                 lock(key.database(), key.table());
             }
         }
-        Set<String> changedTables =
-                overview.tables().stream().map(TableCounts::name).collect(Collectors.toSet());
-        RowScope wholeRow = RowScope.ofWholeRow();
-        for (LosslessRowChange change : changes) {
-            scopes.add(
-                    options.columns() == Columns.CHANGED ? table(change.table()).track(change.change()) : wholeRow);
-        }
+    }
+
+    /** Compares the rows with the current rows without writing, for tables that cannot roll back. */
+    private UndoReport plan() throws SQLException {
         UndoReport report = new UndoReport(transaction.seq(), options.onConflict());
-        for (int i = changes.size() - 1; i >= 0; i--) {
-            LosslessRowChange change = changes.get(i);
-            TableUndo table = table(change.table());
-            // A sequence keeps its position, like an AUTO_INCREMENT counter.
-            if (!table.current().table().isSequence()) {
-                recordOutcome(report, i, table.plan(change.change(), scopes.get(i), overwrites(), changedTables));
-            }
-        }
+        forEachStep(step -> {
+            RowOutcome outcome = table(step.tableId()).plan(step, () -> scopeOf(step), overwrites(), changedTables);
+            recordOutcome(report, step, outcome);
+        });
         return report;
+    }
+
+    /** Passes the changes in the order of the undo. A sequence keeps its position, like an AUTO_INCREMENT counter. */
+    private void forEachStep(StepConsumer<SQLException> consumer) throws SQLException {
+        changes.forEachReversed(id -> table(id).writesEvents(), step -> {
+            if (!table(step.tableId()).current().table().isSequence()) {
+                consumer.accept(step);
+            }
+        });
+    }
+
+    private RowScope scopeOf(UndoStep step) {
+        return options.columns() == Columns.CHANGED ? scopes.of(step) : RowScope.ofWholeRow();
     }
 
     /** Keeps a table's owner from replacing it with a view that would use the privileges of the undo. */
@@ -192,35 +238,50 @@ public final class TransactionUndo {
         return options.onConflict() == OnConflict.OVERWRITE;
     }
 
-    private UndoReport undoAll(UndoReport plan) throws SQLException {
+    /** Writes the rows. If the tables can roll back, it continues after a conflict in order to report all of them. */
+    private UndoReport undoAll() throws SQLException {
         UndoReport report = new UndoReport(transaction.seq(), options.onConflict());
-        boolean foreignKeyChecks = true;
-        for (int i = changes.size() - 1; i >= 0 && report.mayProceed(); i--) {
-            LosslessRowChange change = changes.get(i);
-            TableUndo table = table(change.table());
-            if (table.current().table().isSequence()) {
-                continue;
-            }
-            if (change.foreignKeyChecks() != foreignKeyChecks) {
-                foreignKeyChecks = change.foreignKeyChecks();
-                executeSql("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
-            }
-            int position = i;
-            // After a conflict, the plan is no longer valid.
-            boolean untouched = plan.isUntouched() && report.isUntouched();
-            RowOutcome outcome =
-                    table.undo(change, () -> loggedRows.get(position), scopes.get(i), overwrites(), untouched);
-            recordOutcome(report, i, outcome);
-            if (outcome.write() != null && !table.current().transactional()) {
-                irreversibleRows++;
+        boolean reversible = canRollBack();
+        UndoBatches batches = new UndoBatches((table, steps) -> undoBatch(report, table, steps));
+        try {
+            forEachStep(step -> {
+                if (reversible) {
+                    batches.add(table(step.tableId()), step);
+                } else if (report.mayProceed()) {
+                    undoBatch(report, table(step.tableId()), List.of(step));
+                }
+            });
+            batches.flush();
+        } catch (SQLException | RefusedException e) {
+            // A row that was skipped because of a conflict can make later writes fail.
+            if (report.conflictingRows() == 0 || report.mayProceed()) {
+                throw e;
             }
         }
         return report;
     }
 
-    private void recordOutcome(UndoReport report, int position, RowOutcome outcome) throws SQLException {
-        LosslessRowChange change = changes.get(position);
-        TableUndo table = table(change.table());
+    private void undoBatch(UndoReport report, TableUndo table, List<UndoStep> steps) throws SQLException {
+        if (steps.getFirst().lossless().foreignKeyChecks() != foreignKeyChecks) {
+            foreignKeyChecks = !foreignKeyChecks;
+            executeSql("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
+        }
+        new BatchUndo(
+                        session.connection(),
+                        table,
+                        step -> table.undo(step, () -> scopeOf(step), overwrites()),
+                        (step, outcome) -> {
+                            recordOutcome(report, step, outcome);
+                            if (outcome.write() != null && !table.current().transactional()) {
+                                irreversibleRows++;
+                            }
+                        })
+                .undo(steps);
+    }
+
+    private void recordOutcome(UndoReport report, UndoStep step, RowOutcome outcome) {
+        LosslessRowChange change = step.lossless();
+        TableUndo table = table(step.tableId());
         List<@Nullable Object> before = change.change().before();
         if (before != null && change.foreignKeyChecks()) {
             table.cascades(before, change.change().after()).stream()
@@ -232,39 +293,12 @@ public final class TransactionUndo {
                     .ifPresent(reason -> report.addWarning("The undo compares and writes whole rows of "
                             + change.table().name() + ", because " + reason + "."));
         }
-        report.add(position, outcome);
+        report.add(step.position(), outcome);
     }
 
     private String describePartialUndo() {
         return "; the changes to " + irreversibleRows
                 + " rows of non-transactional tables were already undone and remain undone";
-    }
-
-    /**
-     * Reads the table definitions. Returns the rows in their binlog form if any table is written in that form, or
-     * else an empty list.
-     */
-    private List<LoggedRow> prepare() throws SQLException {
-        catalog.setAutoCommit(false); // Inside a transaction, the queries run on the leader.
-        changes.stream()
-                .filter(LosslessRowChange::needsBinaryJson)
-                .forEach(change -> tablesWithBinaryJson.add(change.table().tableId()));
-        boolean writesEvents = false;
-        for (LosslessRowChange change : changes) {
-            writesEvents |= table(change.table()).writesEvents();
-        }
-        if (!writesEvents) {
-            return List.of();
-        }
-        if (changes.size() > MAX_ROWS_AS_EVENTS || transaction.eventBytes() > MAX_BYTES_AS_EVENTS) {
-            throw cannotUndo("the transaction is too large for tables with triggers or typed JSON (expected: at most "
-                    + MAX_ROWS_AS_EVENTS + " rows and " + (MAX_BYTES_AS_EVENTS >> 20) + " MB)");
-        }
-        List<LoggedRow> rows = LoggedRow.readAll(transaction);
-        for (String sql : rows.get(0).setupStatements(formatDescription)) {
-            executeSql(sql);
-        }
-        return rows;
     }
 
     /**
@@ -276,18 +310,8 @@ public final class TransactionUndo {
         return SYSTEM_DATABASES.stream().anyMatch(database -> table.startsWith(database + "."));
     }
 
-    private TableUndo table(TableMapEvent map) throws SQLException {
-        TableUndo cached = tables.get(map.tableId());
-        if (cached == null) {
-            cached = TableUndo.open(
-                    session.connection(),
-                    map,
-                    CurrentTable.read(catalog, map),
-                    tablesWithBinaryJson.contains(map.tableId()),
-                    this::cannotUndo);
-            tables.put(map.tableId(), cached);
-        }
-        return cached;
+    private TableUndo table(long id) {
+        return Objects.requireNonNull(tables.get(id));
     }
 
     private RefusedException cannotUndo(String reason) {

@@ -9,7 +9,10 @@ import io.shareddb.engine.sql.Undo.RowWrite;
 import io.shareddb.engine.sql.Undo.ValueWrite;
 import io.shareddb.log.io.Sha256;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,17 +42,18 @@ final class UndoReport {
     private final RowNames conflictingRows = new RowNames();
     private final RowNames skippedRows = new RowNames();
     private final RowNames overwrittenRows = new RowNames();
-    private String digest;
+    private final MessageDigest digest = Sha256.newDigest();
+    private @Nullable String fingerprint;
     private long writeCharacters;
     private int rowsWithPreservedColumns;
 
     UndoReport(long seq, OnConflict onConflict) {
         this.onConflict = onConflict;
-        this.digest = Sha256.hex(Long.toString(seq));
+        addToDigest(Long.toString(seq));
     }
 
     /** Adds the outcome of the change that has the given position in the transaction. */
-    void add(int position, RowOutcome outcome) {
+    void add(long position, RowOutcome outcome) {
         if (!outcome.conflicts().isEmpty()) {
             conflictingRows.add(outcome.conflicts().getFirst());
             (outcome.write() == null ? skippedRows : overwrittenRows)
@@ -76,7 +80,12 @@ final class UndoReport {
             writeCharacters += write.toString().length();
         }
         // The position determines the row and its logged values.
-        digest = Sha256.hex(digest + " " + position + " " + write.kind() + " " + columns + " " + outcome.lostData());
+        addToDigest(position + " " + write.kind() + " " + columns + " " + outcome.lostData());
+    }
+
+    private void addToDigest(String line) {
+        digest.update(line.getBytes(StandardCharsets.UTF_8));
+        digest.update((byte) 0);
     }
 
     /** Records that a foreign key may have changed rows of {@code table}, which the log lacks. */
@@ -92,18 +101,19 @@ final class UndoReport {
         return (conflictingRows.count == 0 && cascadedTables.isEmpty()) || onConflict != OnConflict.REFUSE;
     }
 
-    /** Returns whether no later transaction has changed any of the rows so far. */
-    boolean isUntouched() {
-        return conflictingRows.count == 0 && rowsWithPreservedColumns == 0;
-    }
-
     int conflictingRows() {
         return conflictingRows.count;
     }
 
-    /** Returns a text that differs between two passes unless they write the same columns and discard the same data. */
+    /**
+     * Returns a text that differs between two passes unless they write the same columns and discard the same data. The
+     * pass must have ended.
+     */
     String fingerprint() {
-        return digest.substring(0, FINGERPRINT_LENGTH);
+        if (fingerprint == null) {
+            fingerprint = HexFormat.of().formatHex(digest.digest()).substring(0, FINGERPRINT_LENGTH);
+        }
+        return fingerprint;
     }
 
     Result toResult(@Nullable String seq) {

@@ -1,0 +1,75 @@
+package io.shareddb.engine.mysql.history;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.shareddb.protocol.binlog.row.RowValue;
+import io.shareddb.protocol.wire.Bytes;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the values of a row as one compact key of a map. Logged and queried values have the same encoding only if
+ * they are equal. Not thread-safe.
+ */
+final class RowBytes {
+    private enum Tag {
+        NULL,
+        ABSENT,
+        NUMBER,
+        STRING
+    }
+
+    private final ByteBuf encoded = Unpooled.buffer();
+
+    /** Encodes the given columns of a logged row. */
+    Bytes of(List<@Nullable Object> row, List<Integer> columns) {
+        for (int column : columns) {
+            switch (row.get(column)) {
+                case null -> addString(null);
+                case LosslessRowChange.Text text -> addString(text.bytes().toByteArray());
+                case Bytes bytes -> addString(bytes.toByteArray());
+                case Float number -> addFloatingPoint(number.doubleValue());
+                case Double number -> addFloatingPoint(number);
+                case BigDecimal number -> addNumber(utf8(number.toPlainString()));
+                case Number number -> addNumber(utf8(number.toString()));
+                case Object value when RowValue.ABSENT.equals(value) -> encoded.writeByte(Tag.ABSENT.ordinal());
+                case Object value -> addString(utf8(value.toString()));
+            }
+        }
+        return finish();
+    }
+
+    void addString(byte @Nullable [] value) {
+        add(Tag.STRING, value);
+    }
+
+    /** Adds an integer or a decimal in its text form. */
+    void addNumber(byte @Nullable [] digits) {
+        add(Tag.NUMBER, digits);
+    }
+
+    void addFloatingPoint(@Nullable Double value) {
+        addNumber(value == null ? null : utf8(value.toString()));
+    }
+
+    /** Returns the values that were added since the last row. */
+    Bytes finish() {
+        Bytes row = Bytes.of(encoded);
+        encoded.clear();
+        return row;
+    }
+
+    private void add(Tag tag, byte @Nullable [] value) {
+        if (value == null) {
+            encoded.writeByte(Tag.NULL.ordinal());
+        } else {
+            encoded.writeByte(tag.ordinal()).writeInt(value.length).writeBytes(value);
+        }
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}
