@@ -342,7 +342,7 @@ final class TableUndo {
     /**
      * Decides how to undo a change.
      *
-     * @param currentRow the differences of the current row from {@link UndoStep#targetRow}, or empty if it does not exist
+     * @param currentRow the differences of the current row from the step's target row, or empty if it does not exist
      */
     private RowOutcome decide(
             UndoStep step,

@@ -3,6 +3,8 @@ package io.shareddb.proxy.mysql.execution;
 import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
 import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
 
+import io.shareddb.engine.mysql.sql.HintScanner;
+import java.util.List;
 import io.netty.channel.EventLoop;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.config.Consistency;
@@ -43,6 +45,10 @@ final class CurrentReads {
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
     private static final SessionPin TABLE_LOCK = SessionPin.of(StateKind.TABLE_LOCK);
     private static final Pattern LOCKS_FOR_WRITING = Pattern.compile("(?i)\\bWRITE\\b");
+
+    /** The pattern would occupy the event loop for 40 ms per megabyte of text. */
+    private static final HintScanner MAY_NAME_TIME_ZONE = new HintScanner(List.of("convert_tz", "time_zone"));
+
     private static final Pattern NAMES_TIME_ZONE =
             Pattern.compile("(?i)\\bCONVERT_TZ\\b|\\btime_zone`?\\s*:?=(?!\\s*['\"][-+])");
 
@@ -196,6 +202,7 @@ final class CurrentReads {
                 && !request.mayReadSnapshot()
                 && request instanceof ClientCommand command
                 && command.runsStatement()
+                && MAY_NAME_TIME_ZONE.occursIn(command.executedText())
                 && NAMES_TIME_ZONE.matcher(command.executedText()).find();
     }
 

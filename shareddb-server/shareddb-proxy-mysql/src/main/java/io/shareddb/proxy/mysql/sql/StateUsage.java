@@ -26,14 +26,21 @@ public final class StateUsage {
 
     public static final Set<StateKind> ALL = Set.of(StateKind.values());
 
-    private static final Map<StateKind, HintScanner> HINTS = Map.of(
-            DATABASE, new HintScanner(List.of("database", "schema")),
-            WARNINGS, new HintScanner(List.of("warning", "error", "diagnostics")),
-            ROW_COUNT, new HintScanner(List.of("row_count")),
-            FOUND_ROWS, new HintScanner(List.of("found_rows")),
-            INSERT_ID, new HintScanner(List.of("last_insert_id", "identity", "execute")),
-            SEQUENCE_VALUE, new HintScanner(List.of("lastval", "currval", "previous")),
-            LAST_GTID, new HintScanner(List.of("last_gtid")));
+    private static final Map<StateKind, List<String>> HINT_WORDS = Map.of(
+            DATABASE, List.of("database", "schema"),
+            WARNINGS, List.of("warning", "error", "diagnostics"),
+            ROW_COUNT, List.of("row_count"),
+            FOUND_ROWS, List.of("found_rows"),
+            INSERT_ID, List.of("last_insert_id", "identity", "execute"),
+            SEQUENCE_VALUE, List.of("lastval", "currval", "previous"),
+            LAST_GTID, List.of("last_gtid"));
+
+    private static final Map<StateKind, HintScanner> HINTS = HINT_WORDS.entrySet().stream()
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, hint -> new HintScanner(hint.getValue())));
+
+    /** Most texts have no hint at all, which one pass can tell. */
+    private static final HintScanner ANY_HINT =
+            new HintScanner(HINT_WORDS.values().stream().flatMap(List::stream).toList());
 
     private static final String NAME = "(?<![\\w$`])[\\w$`]++(?:\\s*+[.]\\s*+[\\w$`]++)?";
     private static final Pattern SEQUENCE_USE =
@@ -102,6 +109,9 @@ public final class StateUsage {
     /** Returns those of the {@code wanted} kinds that {@code sql} may read before it has replaced them. */
     public static Set<StateKind> reads(String sql, boolean backslashEscapes, Set<StateKind> wanted) {
         Set<StateKind> found = EnumSet.noneOf(StateKind.class);
+        if (wanted.isEmpty() || !ANY_HINT.occursIn(sql)) {
+            return found;
+        }
         for (StateKind kind : wanted) {
             if (isHinted(kind, sql) && readsFirst(kind, sql, backslashEscapes)) {
                 found.add(kind);
