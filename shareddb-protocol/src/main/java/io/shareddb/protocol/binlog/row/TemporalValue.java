@@ -5,7 +5,6 @@ import io.shareddb.protocol.wire.Fields;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.util.Locale;
 
 /**
  * Converts dates and times from the engines' storage format to the text that the engines display. The parameter
@@ -19,15 +18,14 @@ final class TemporalValue {
 
     static String date(ByteBuf row) {
         int value = Fields.readInt3(row);
-        return format("%04d-%02d-%02d", value >> 9, value >> 5 & 15, value & 31);
+        return formatDate(value >> 9, value >> 5 & 15, value & 31);
     }
 
     static String datetime(ByteBuf row, int digits) {
         long value = readBigEndian(row, 5) - DATETIME_BIAS;
         long months = value >> 22 & 0x1ffff;
-        return format(
-                        "%04d-%02d-%02d %02d:%02d:%02d",
-                        months / 13, months % 13, value >> 17 & 31, value >> 12 & 31, value >> 6 & 63, value & 63)
+        return formatDate(months / 13, months % 13, value >> 17 & 31) + " "
+                + formatTime(value >> 12 & 31, value >> 6 & 63, value & 63)
                 + formatFraction(toMicros(readBigEndian(row, (digits + 1) / 2), digits), digits);
     }
 
@@ -48,7 +46,7 @@ final class TemporalValue {
         long seconds = absolute >> (8 * fractionBytes);
         long storedFraction = absolute & ((1L << (8 * fractionBytes)) - 1);
         return (value < 0 ? "-" : "")
-                + format("%02d:%02d:%02d", seconds >> 12 & 1023, seconds >> 6 & 63, seconds & 63)
+                + formatTime(seconds >> 12 & 1023, seconds >> 6 & 63, seconds & 63)
                 + formatFraction(toMicros(storedFraction, digits), digits);
     }
 
@@ -56,8 +54,7 @@ final class TemporalValue {
     static String legacyTime(ByteBuf row) {
         int value = Fields.readInt3(row) << 8 >> 8;
         int absolute = Math.abs(value);
-        return (value < 0 ? "-" : "")
-                + format("%02d:%02d:%02d", absolute / 10_000, absolute / 100 % 100, absolute % 100);
+        return (value < 0 ? "-" : "") + formatTime(absolute / 10_000, absolute / 100 % 100, absolute % 100);
     }
 
     /** Reads a {@code DATETIME} in the legacy format without fractional seconds. */
@@ -65,9 +62,8 @@ final class TemporalValue {
         long value = Fields.readInt8(row);
         long date = value / 1_000_000;
         long time = value % 1_000_000;
-        return format(
-                "%04d-%02d-%02d %02d:%02d:%02d",
-                date / 10_000, date / 100 % 100, date % 100, time / 10_000, time / 100 % 100, time % 100);
+        return formatDate(date / 10_000, date / 100 % 100, date % 100) + " "
+                + formatTime(time / 10_000, time / 100 % 100, time % 100);
     }
 
     /** Reads a {@code TIMESTAMP} in the legacy format without fractional seconds. */
@@ -78,14 +74,8 @@ final class TemporalValue {
 
     private static String formatUtc(long seconds) {
         LocalDateTime time = LocalDateTime.ofInstant(Instant.ofEpochSecond(seconds), ZoneOffset.UTC);
-        return format(
-                "%04d-%02d-%02d %02d:%02d:%02d",
-                time.getYear(),
-                time.getMonthValue(),
-                time.getDayOfMonth(),
-                time.getHour(),
-                time.getMinute(),
-                time.getSecond());
+        return formatDate(time.getYear(), time.getMonthValue(), time.getDayOfMonth()) + " "
+                + formatTime(time.getHour(), time.getMinute(), time.getSecond());
     }
 
     /** Converts a stored fraction to microseconds. The format uses one byte per two digits. */
@@ -99,7 +89,7 @@ final class TemporalValue {
     }
 
     private static String formatFraction(int micros, int digits) {
-        return digits == 0 ? "" : "." + format("%06d", micros).substring(0, digits);
+        return digits == 0 ? "" : "." + padded(micros, 6).substring(0, digits);
     }
 
     private static long readBigEndian(ByteBuf row, int bytes) {
@@ -111,8 +101,17 @@ final class TemporalValue {
         return value;
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency of the codec.
-    private static String format(String pattern, Object... values) {
-        return String.format(Locale.ROOT, pattern, values);
+    private static String formatDate(long year, long month, long day) {
+        return padded(year, 4) + "-" + padded(month, 2) + "-" + padded(day, 2);
+    }
+
+    private static String formatTime(long hours, long minutes, long seconds) {
+        return padded(hours, 2) + ":" + padded(minutes, 2) + ":" + padded(seconds, 2);
+    }
+
+    /** Avoids {@link String#format}, which would take longer than the rest of a row. */
+    private static String padded(long value, int digits) {
+        String text = Long.toString(value);
+        return text.length() >= digits ? text : "0".repeat(digits - text.length()) + text;
     }
 }

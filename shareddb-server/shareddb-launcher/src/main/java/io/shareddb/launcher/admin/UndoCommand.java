@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.Output;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ import picocli.CommandLine.Parameters;
             "The cluster commits a new transaction that gives the changed rows their previous values."
         })
 final class UndoCommand extends ChangeCommand {
+    /** The response arrives when the undo has ended, which takes minutes for millions of rows. */
+    private static final Duration TIMEOUT = Duration.ofHours(1);
+
     private static final List<Column> WRITE_COLUMNS = List.of(
             Column.of("TABLE", "/table"),
             Column.of("CHANGE", "/kind"),
@@ -84,7 +88,8 @@ final class UndoCommand extends ChangeCommand {
         }
         fingerprint.ifPresent(text -> body.put("fingerprint", text));
         return new Change(
-                ApiRequest.change("POST", "/v1/transactions/" + ApiRequest.encode(seq) + "/undo", body),
+                ApiRequest.change("POST", "/v1/transactions/" + ApiRequest.encode(seq) + "/undo", body)
+                        .withTimeout(TIMEOUT),
                 this::successMessage);
     }
 

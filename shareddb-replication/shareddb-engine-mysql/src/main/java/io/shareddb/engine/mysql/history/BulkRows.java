@@ -7,10 +7,9 @@ import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.sql.Statement;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -81,13 +80,12 @@ final class BulkRows {
         for (int column : columns) {
             selectList.add(comparableValue(column, maxLength));
         }
-        List<@Nullable Object> values = new ArrayList<>();
-        String sql = "SELECT " + selectList + " FROM " + sqlName + BY_KEY + whereClause("", rows, values);
+        String sql = "SELECT " + selectList + " FROM " + sqlName + BY_KEY + whereClause("", rows);
         List<Form> forms =
                 columns.stream().map(table.columns()::get).map(Form::of).toList();
         BitSet equal = new BitSet();
-        try (PreparedStatement statement = prepare(sql + " FOR UPDATE", values);
-                ResultSet found = statement.executeQuery()) {
+        try (Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery(sql + " FOR UPDATE")) {
             while (found.next()) {
                 Integer index = expected.get(encode(found, forms));
                 if (index != null) {
@@ -129,8 +127,7 @@ final class BulkRows {
 
     /** Returns whether the table has the key of any of these rows. */
     boolean containsAny(List<List<@Nullable Object>> rows) throws SQLException {
-        List<@Nullable Object> values = new ArrayList<>();
-        return exists(sqlName + BY_KEY + whereClause("", rows, values), values);
+        return exists(sqlName + BY_KEY + whereClause("", rows));
     }
 
     /** Returns whether a row refers to any of these rows by {@code key}. */
@@ -139,16 +136,13 @@ final class BulkRows {
                 .mapToObj(i -> "child." + Quoting.identifier(key.columns().get(i)) + "=parent."
                         + Quoting.identifier(key.parentColumns().get(i)))
                 .collect(Collectors.joining(" AND "));
-        List<@Nullable Object> values = new ArrayList<>();
-        return exists(
-                sqlName + " parent" + BY_KEY + " STRAIGHT_JOIN " + Quoting.qualified(key.database(), key.table())
-                        + " child ON " + references + whereClause("parent.", rows, values),
-                values);
+        return exists(sqlName + " parent" + BY_KEY + " STRAIGHT_JOIN " + Quoting.qualified(key.database(), key.table())
+                + " child ON " + references + whereClause("parent.", rows));
     }
 
-    private boolean exists(String source, List<@Nullable Object> values) throws SQLException {
-        try (PreparedStatement statement = prepare("SELECT 1 FROM " + source + " LIMIT 1 FOR UPDATE", values);
-                ResultSet found = statement.executeQuery()) {
+    private boolean exists(String source) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery("SELECT 1 FROM " + source + " LIMIT 1 FOR UPDATE")) {
             return found.next();
         }
     }
@@ -167,19 +161,17 @@ final class BulkRows {
     }
 
     private void insert(List<List<@Nullable Object>> rows, List<Integer> columns, String suffix) throws SQLException {
-        List<@Nullable Object> values = new ArrayList<>();
-        String sql = "INSERT INTO " + sqlName + " " + names("", columns) + " VALUES " + tuples(rows, columns, values);
-        execute(sql + suffix, values);
+        String sql = "INSERT INTO " + sqlName + " " + names("", columns) + " VALUES " + tuples(rows, columns);
+        execute(sql + suffix);
     }
 
     /** Deletes rows, and returns how many the engine found. */
     int delete(List<List<@Nullable Object>> rows) throws SQLException {
-        List<@Nullable Object> values = new ArrayList<>();
-        return execute("DELETE " + sqlName + " FROM " + sqlName + BY_KEY + whereClause("", rows, values), values);
+        return execute("DELETE " + sqlName + " FROM " + sqlName + BY_KEY + whereClause("", rows));
     }
 
-    private String whereClause(String qualifier, List<List<@Nullable Object>> rows, List<@Nullable Object> values) {
-        return " WHERE " + names(qualifier, table.key()) + " IN (" + tuples(rows, table.key(), values) + ")";
+    private String whereClause(String qualifier, List<List<@Nullable Object>> rows) {
+        return " WHERE " + names(qualifier, table.key()) + " IN (" + tuples(rows, table.key()) + ")";
     }
 
     private String names(String qualifier, List<Integer> columns) {
@@ -188,14 +180,12 @@ final class BulkRows {
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 
-    /** Returns a list of placeholders for each row, and adds their parameters to {@code values}. */
-    private String tuples(List<List<@Nullable Object>> rows, List<Integer> columns, List<@Nullable Object> values) {
+    private String tuples(List<List<@Nullable Object>> rows, List<Integer> columns) {
         StringBuilder sql = new StringBuilder();
         for (List<@Nullable Object> row : rows) {
             String separator = sql.isEmpty() ? "(" : ",(";
             for (int column : columns) {
-                sql.append(separator).append(single.placeholder(row.get(column)));
-                values.add(row.get(column));
+                sql.append(separator).append(single.literal(row.get(column)));
                 separator = ",";
             }
             sql.append(')');
@@ -203,15 +193,9 @@ final class BulkRows {
         return sql.toString();
     }
 
-    private int execute(String sql, List<@Nullable Object> values) throws SQLException {
-        try (PreparedStatement statement = prepare(sql, values)) {
-            return statement.executeUpdate();
+    private int execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            return statement.executeUpdate(sql);
         }
-    }
-
-    private PreparedStatement prepare(String sql, List<@Nullable Object> values) throws SQLException {
-        PreparedStatement statement = connection.prepareStatement(sql);
-        TableRows.bind(statement, values);
-        return statement;
     }
 }

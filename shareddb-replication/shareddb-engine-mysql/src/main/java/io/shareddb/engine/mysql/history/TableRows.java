@@ -7,12 +7,11 @@ import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,20 +64,16 @@ final class TableRows {
                 .map(column -> exactMatch(column, expected) + ", LEFT(" + quotedColumn(column) + ", "
                         + (MAX_DISPLAYED_LENGTH + 1) + ")")
                 .collect(Collectors.joining(", "));
-        List<@Nullable Object> values = new ArrayList<>();
-        columns.forEach(column -> values.add(expected.get(column)));
         List<Difference> differences = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement("SELECT " + selectList + " FROM " + sqlName
-                + whereClause(row, values) + " OFFSET " + skip + " FOR UPDATE")) {
-            bind(statement, values);
-            try (ResultSet found = statement.executeQuery()) {
-                if (!found.next()) {
-                    return Optional.empty();
-                }
-                for (int i = 0; i < columns.size(); i++) {
-                    if (found.getInt(2 * i + 1) == 0) {
-                        differences.add(new Difference(columns.get(i), display(read(found, 2 * i + 2))));
-                    }
+        String sql = "SELECT " + selectList + " FROM " + sqlName + whereClause(row) + " OFFSET " + skip + " FOR UPDATE";
+        try (Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery(sql)) {
+            if (!found.next()) {
+                return Optional.empty();
+            }
+            for (int i = 0; i < columns.size(); i++) {
+                if (found.getInt(2 * i + 1) == 0) {
+                    differences.add(new Difference(columns.get(i), display(read(found, 2 * i + 2))));
                 }
             }
         }
@@ -114,27 +109,23 @@ final class TableRows {
         String digests = columns.stream()
                 .map(column -> "IFNULL(SHA2(CAST(" + quotedColumn(column) + " AS BINARY), 256), 'NULL')")
                 .collect(Collectors.joining(", "));
-        List<@Nullable Object> values = new ArrayList<>();
-        String sql = "SELECT CONCAT_WS(',', " + digests + ") FROM " + sqlName + whereClause(row, values);
-        return queryValue(sql + " FOR UPDATE", values);
+        String sql = "SELECT CONCAT_WS(',', " + digests + ") FROM " + sqlName + whereClause(row);
+        return queryValue(sql + " FOR UPDATE");
     }
 
     /** Locks and counts the rows that reference {@code row} by {@code key}. */
     long countDependents(List<@Nullable Object> row, ForeignKey key) throws SQLException {
-        List<@Nullable Object> values = new ArrayList<>();
         String sql = "SELECT COUNT(*) FROM " + Quoting.qualified(key.database(), key.table()) + " WHERE ("
                 + quoteAll(key.columns()) + ") = (SELECT " + quoteAll(key.parentColumns()) + " FROM " + sqlName
-                + whereClause(row, values) + " FOR UPDATE) FOR UPDATE";
-        return Long.parseLong(queryValue(sql, values));
+                + whereClause(row) + " FOR UPDATE) FOR UPDATE";
+        return Long.parseLong(queryValue(sql));
     }
 
     /** Returns the first value of a query's result, or an empty string if the result has no rows. */
-    private String queryValue(String sql, List<@Nullable Object> values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, values);
-            try (ResultSet found = statement.executeQuery()) {
-                return found.next() ? found.getString(1) : "";
-            }
+    private String queryValue(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery(sql)) {
+            return found.next() ? found.getString(1) : "";
         }
     }
 
@@ -146,7 +137,6 @@ final class TableRows {
      */
     void write(@Nullable List<@Nullable Object> from, @Nullable List<@Nullable Object> to, List<Integer> preserved)
             throws SQLException {
-        List<@Nullable Object> values = new ArrayList<>();
         String sql = "DELETE FROM " + sqlName;
         if (to != null) {
             List<String> assignments = new ArrayList<>();
@@ -155,16 +145,15 @@ final class TableRows {
                 if (preserved.contains(column)) {
                     assignments.add(name + "=" + name); // An assignment suppresses ON UPDATE CURRENT_TIMESTAMP.
                 } else {
-                    assignments.add(name + "=" + placeholder(to.get(column)));
-                    values.add(to.get(column));
+                    assignments.add(name + "=" + literal(to.get(column)));
                 }
             }
             sql = (from == null ? "INSERT INTO " : "UPDATE ") + sqlName + " SET " + String.join(", ", assignments);
         }
         if (from != null) {
-            sql += whereClause(from, values);
+            sql += whereClause(from);
         }
-        update(sql, values);
+        update(sql);
     }
 
     /** Returns whether the row has a value whose text does not identify it. */
@@ -201,18 +190,14 @@ final class TableRows {
         return Quoting.identifier(table.columns().get(column).name());
     }
 
-    /**
-     * Returns a {@code WHERE} clause that selects {@code row} by its key, or by all columns if the table has no key.
-     * Adds the clause's parameters to {@code values}.
-     */
-    private String whereClause(List<@Nullable Object> row, List<@Nullable Object> values) {
+    /** Returns a {@code WHERE} clause that selects {@code row} by its key, or by all columns if the table has none. */
+    private String whereClause(List<@Nullable Object> row) {
         List<String> conditions = new ArrayList<>();
         for (int column : table.key().isEmpty() ? writableColumns : table.key()) {
             conditions.add(
                     table.key().isEmpty() || isEmptyLabel(column, row)
                             ? exactMatch(column, row)
-                            : quotedColumn(column) + "=" + placeholder(row.get(column)));
-            values.add(row.get(column));
+                            : quotedColumn(column) + "=" + literal(row.get(column)));
         }
         return " WHERE " + String.join(" AND ", conditions) + " LIMIT 1";
     }
@@ -220,36 +205,48 @@ final class TableRows {
     /** Returns a condition that compares a column exactly, even if its collation treats 'a' and 'A' as equal. */
     private String exactMatch(int column, List<@Nullable Object> row) {
         String name = quotedColumn(column);
+        String value = bareLiteral(row.get(column));
         if (isEnumError(column, row)) {
-            return "(" + name + " <=> '' AND " + name + " <=> ?)";
+            return "(" + name + " <=> '' AND " + name + " <=> " + value + ")";
         }
         if (isEmptyLabel(column, row)) {
-            return "(" + name + " <=> ? AND " + name + " <> 0)";
+            return "(" + name + " <=> " + value + " AND " + name + " <> 0)";
         }
         return switch (table.columns().get(column).type()) {
-            case ColumnType.JSON -> "CAST(CAST(" + name + " AS CHAR) AS JSON) <=> CAST(? AS JSON)";
+            case ColumnType.JSON -> "CAST(CAST(" + name + " AS CHAR) AS JSON) <=> CAST(" + value + " AS JSON)";
             default ->
                 row.get(column) instanceof LosslessRowChange.Text text
                         ? "CAST(CONVERT(" + name + " USING "
-                                + current.charsets().get(text.collation()) + ") AS BINARY) <=> ?"
-                        : name + " <=> ?";
+                                + current.charsets().get(text.collation()) + ") AS BINARY) <=> " + value
+                        : name + " <=> " + value;
         };
     }
 
-    /**
-     * Returns the SQL placeholder for a value. Text keeps the character set that its column had when the transaction
-     * ran.
-     */
-    String placeholder(@Nullable Object value) {
+    /** Returns a value as SQL. Text keeps the character set that its column had when the transaction ran. */
+    String literal(@Nullable Object value) {
         return value instanceof LosslessRowChange.Text text
-                ? "_" + current.charsets().get(text.collation()) + " ?"
-                : "?";
+                ? "_" + current.charsets().get(text.collation()) + " " + bareLiteral(value)
+                : bareLiteral(value);
     }
 
-    private void update(String sql, List<@Nullable Object> values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, values);
-            statement.executeUpdate();
+    /** Returns a value as SQL, with text as a binary string. */
+    private static String bareLiteral(@Nullable Object value) {
+        if (value == null || RowValue.ABSENT.equals(value)) {
+            return "NULL";
+        }
+        return switch (value) {
+            case BigDecimal number -> number.toPlainString();
+            case Float number -> Double.toString(number); // Engines widen a FLOAT to DOUBLE for comparisons.
+            case Number number -> number.toString();
+            case LosslessRowChange.Text text -> bareLiteral(text.bytes());
+            case Bytes bytes -> "X'" + bytes.toHex() + "'";
+            default -> Quoting.string(value.toString());
+        };
+    }
+
+    private void update(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(sql);
             for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
                 if (!roundsGeneratedColumn(warning)) {
                     throw warning;
@@ -265,28 +262,5 @@ final class TableRows {
                         .filter(column -> !writableColumns.contains(column))
                         .mapToObj(column -> "'" + table.columns().get(column).name() + "'")
                         .anyMatch(String.valueOf(warning.getMessage())::contains);
-    }
-
-    static void bind(PreparedStatement statement, List<@Nullable Object> values) throws SQLException {
-        for (int i = 0; i < values.size(); i++) {
-            Object value = values.get(i);
-            if (value == null || RowValue.ABSENT.equals(value)) {
-                statement.setNull(i + 1, Types.NULL);
-            } else if (value instanceof Long number) {
-                statement.setLong(i + 1, number);
-            } else if (value instanceof BigInteger number) {
-                statement.setBigDecimal(i + 1, new BigDecimal(number));
-            } else if (value instanceof BigDecimal number) {
-                statement.setBigDecimal(i + 1, number);
-            } else if (value instanceof Number number) {
-                statement.setDouble(i + 1, number.doubleValue()); // Engines widen a FLOAT to DOUBLE for comparisons.
-            } else if (value instanceof LosslessRowChange.Text text) {
-                statement.setBytes(i + 1, text.bytes().toByteArray());
-            } else if (value instanceof Bytes bytes) {
-                statement.setBytes(i + 1, bytes.toByteArray());
-            } else {
-                statement.setString(i + 1, value.toString());
-            }
-        }
     }
 }

@@ -55,11 +55,17 @@ final class LiteralRows {
             return skipNumber(first == '-' ? start + 1 : start);
         } else if (sql.regionMatches(true, start, "NULL", 0, 4)) {
             return start + 4;
-        } else if (sql.startsWith("_binary", start)) {
-            return skipString(skipSpace(start + "_binary".length()));
-        } else {
-            return skipString("xXbB".indexOf(first) >= 0 ? start + 1 : start);
         }
+        int literal = first == '_' ? skipSpace(skipCharacterSet(start + 1)) : start;
+        return skipString("xXbB".indexOf(charAt(literal)) >= 0 ? literal + 1 : literal);
+    }
+
+    private int skipCharacterSet(int start) {
+        int position = start;
+        while ((charAt(position) >= 'a' && charAt(position) <= 'z') || SqlTokens.isDigit(charAt(position))) {
+            position++;
+        }
+        return position;
     }
 
     /** Skips a hexadecimal number, or a decimal one with an optional fraction and exponent. */

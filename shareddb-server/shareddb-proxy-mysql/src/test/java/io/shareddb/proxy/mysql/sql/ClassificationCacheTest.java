@@ -232,7 +232,8 @@ class ClassificationCacheTest {
             strings = {
                 "(1,-2.5,1e-7,3E+4,0x1F,NULL,null)",
                 "( 'it''s' , 'a\\'b', '\\\\', '\\\\\\'', '', ';@a /* \" ')",
-                "(_binary 'a\\0',x'00',b'1')"
+                "(_binary 'a\\0',x'00',b'1')",
+                "(_utf8mb4 X'c3a9',_latin1'a')"
             })
     void constantRowsOfLongStatementsAreRemoved(String row) {
         String rows = row + (",\n" + row).repeat(500);
@@ -289,7 +290,7 @@ class ClassificationCacheTest {
                 assertThat(tokens.mark()).as("seed %d: %s", seed, sql).isEqualTo(end);
                 assertThat(shape.toString())
                         .as("seed %d: %s", seed, sql)
-                        .matches("(,?\\((,?(NULL|(x|_binary)?S|-?\\d[-.xef\\d]*))+\\))+");
+                        .matches("(,?\\((,?(NULL|(_[a-z\\d]*)?x?S|-?\\d[-.xef\\d]*))+\\))+");
             }
         }
         assertThat(skipped).isGreaterThan(1_000);
