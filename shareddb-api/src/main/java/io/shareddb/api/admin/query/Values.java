@@ -31,6 +31,7 @@ public final class Values {
 
     private static final Pattern ZEROFILL = Pattern.compile("^0+(?=\\d)"); // JSON forbids leading zeros.
     private static final BigInteger MAX_JSON_INTEGER = BigInteger.TWO.pow(53);
+    private static final int MAX_SAFE_DIGITS = 15; // No integer of this length exceeds the JSON limit.
     // No column type supports a larger exponent, and formatting such a number could exhaust the heap.
     private static final int MAX_EXPONENT = 400;
 
@@ -76,7 +77,7 @@ public final class Values {
             return;
         }
         switch (format) {
-            case INTEGER -> writeInteger(out, new BigInteger(ascii(value)));
+            case INTEGER -> writeInteger(out, ascii(value));
             case BIT -> writeInteger(out, new BigInteger(1, value));
             case FLOAT -> writeFloat(out, ascii(value));
             case BOOLEAN -> out.writeBoolean(value[0] == 't');
@@ -95,6 +96,14 @@ public final class Values {
             out.writeString(value);
         } else {
             out.writeNumber(ZEROFILL.matcher(value).replaceFirst(""));
+        }
+    }
+
+    private static void writeInteger(JsonGenerator out, String value) throws IOException {
+        if (value.length() <= MAX_SAFE_DIGITS) {
+            out.writeNumber(Long.parseLong(value));
+        } else {
+            writeInteger(out, new BigInteger(value));
         }
     }
 

@@ -2,7 +2,6 @@ package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.engine.sql.ColumnFormat;
 import io.shareddb.launcher.client.ApiException;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
@@ -10,26 +9,15 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.Output;
 import io.shareddb.launcher.terminal.OutputFormat;
-import io.shareddb.launcher.terminal.RowPrinter;
 import io.shareddb.launcher.terminal.SecondsConverter;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.log.io.FailureText;
-import java.io.BufferedReader;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -123,9 +111,8 @@ final class QueryCommand extends ApiCommand {
         ApiRequest request = ApiRequest.change("POST", "/v1/query", body)
                 .accepting("application/x-ndjson")
                 .withTimeout(FIRST_ROW_GRACE_PERIOD.plusSeconds(timeoutSeconds));
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(cluster.stream(request), StandardCharsets.UTF_8))) {
-            new ResultPrinter(formulas ? output.allowingFormulas() : output).print(lines);
+        try (InputStream response = cluster.stream(request)) {
+            new ResultPrinter(formulas ? output.allowingFormulas() : output).print(response);
             return ExitCodes.OK;
         } catch (ApiException e) {
             if (e.code().equals("read-only")) {
@@ -154,126 +141,6 @@ final class QueryCommand extends ApiCommand {
             return ManagementClient.JSON.readTree(text);
         } catch (JsonProcessingException e) {
             throw new CommandException(ExitCodes.USAGE, "-p " + name + "=" + text + " (expected: JSON after :=)");
-        }
-    }
-
-    /**
-     * Prints the streamed response of {@code POST /v1/query}. The response has one line with the columns, one line per
-     * row, and a trailer line that marks it as complete. Each instance prints one response.
-     */
-    private static final class ResultPrinter {
-        private static final Set<ColumnFormat> NUMERIC_FORMATS =
-                EnumSet.of(ColumnFormat.INTEGER, ColumnFormat.DECIMAL, ColumnFormat.FLOAT, ColumnFormat.BIT);
-
-        private final Output output;
-        private List<ColumnFormat> formats = List.of();
-        private long rowCount;
-
-        ResultPrinter(Output output) {
-            this.output = output;
-        }
-
-        void print(BufferedReader lines) throws IOException {
-            if (output.isJson()) {
-                printJson(lines);
-                return;
-            }
-            JsonNode columns = ManagementClient.JSON.readTree(readLine(lines)).path("columns");
-            List<String> names = fieldValues(columns, "name");
-            formats = fieldValues(columns, "format").stream()
-                    .map(label -> ManagementClient.JSON.convertValue(label, ColumnFormat.class))
-                    .toList();
-            JsonNode trailer;
-            if (names.isEmpty()) {
-                trailer = ManagementClient.JSON.readTree(readLine(lines));
-            } else {
-                try (RowPrinter printer = output.rowPrinter(
-                        names, formats.stream().map(NUMERIC_FORMATS::contains).toList())) {
-                    trailer = printRows(lines, printer);
-                }
-            }
-            if (output.terminal().isStdoutTerminal()) {
-                output.terminal().print(summary(trailer));
-            }
-            trailer.path("warnings").forEach(warning -> output.terminal().printWarning(warning.asText()));
-            if (trailer.path("truncated").asBoolean()) {
-                output.terminal().printToStderr("The result has more rows than the limit allows.");
-            }
-        }
-
-        /** Prints all rows and returns the trailer line. */
-        private JsonNode printRows(BufferedReader lines, RowPrinter printer) throws IOException {
-            while (true) {
-                JsonNode line = ManagementClient.JSON.readTree(readLine(lines));
-                if (line.isObject()) {
-                    return line;
-                }
-                List<@Nullable String> cells = new ArrayList<>(line.size());
-                for (int i = 0; i < line.size(); i++) {
-                    cells.add(formatCell(line.get(i), formats.get(i)));
-                }
-                printer.printRow(cells);
-                rowCount++;
-            }
-        }
-
-        private static @Nullable String formatCell(JsonNode value, ColumnFormat format) {
-            if (value.isNull()) {
-                return null;
-            }
-            if (value.isObject()) { // The value holds bytes that are not valid text.
-                return toHex(value.path("base64").asText());
-            }
-            return format == ColumnFormat.BINARY ? toHex(value.asText()) : value.asText();
-        }
-
-        private static String toHex(String base64) {
-            return "0x"
-                    + HexFormat.of()
-                            .withUpperCase()
-                            .formatHex(Base64.getDecoder().decode(base64));
-        }
-
-        /** Joins the lines into the JSON document that the API returns without streaming. */
-        private void printJson(BufferedReader lines) throws IOException {
-            Terminal terminal = output.terminal();
-            String columns = readLine(lines);
-            terminal.out().print(columns.substring(0, columns.lastIndexOf('}')) + ",\"rows\":[");
-            String line = readLine(lines);
-            for (String separator = "\n"; line.startsWith("["); separator = ",\n") {
-                terminal.out().print(separator + line);
-                line = readLine(lines);
-            }
-            terminal.print("\n]," + line.substring(1));
-        }
-
-        private static String readLine(BufferedReader lines) throws IOException {
-            String line = lines.readLine();
-            if (line == null) {
-                throw new EOFException("the connection closed before the last row");
-            }
-            return line;
-        }
-
-        private static List<String> fieldValues(JsonNode columns, String field) {
-            return columns.valueStream()
-                    .map(column -> column.path(field).asText())
-                    .toList();
-        }
-
-        private String summary(JsonNode trailer) {
-            boolean isUpdateCount = formats.isEmpty();
-            long count = isUpdateCount ? trailer.path("changedRows").asLong() : rowCount;
-            return String.format(
-                    Locale.ROOT,
-                    "%s%d %s%s (%.1f ms, %s, transaction %s)",
-                    isUpdateCount ? "Query OK, " : "",
-                    count,
-                    count == 1 ? "row" : "rows",
-                    isUpdateCount ? " affected" : " in set",
-                    trailer.path("millis").asDouble(),
-                    trailer.path("node").asText(),
-                    trailer.path("seq").asText());
         }
     }
 }

@@ -25,13 +25,15 @@ public interface RowPrinter extends AutoCloseable {
 
     /** Prints CSV. The caller passes the headings as the first row. Not thread-safe. */
     final class Csv implements RowPrinter {
+        private static final int BUFFER_BYTES = 8 << 10;
+
         private final PrintWriter out;
-        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+        private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
         private final CsvWriter csv;
 
         Csv(PrintWriter out, boolean allowFormulas) {
             this.out = out;
-            this.csv = new CsvWriter(line, "\n", allowFormulas);
+            this.csv = new CsvWriter(lines, "\n", allowFormulas);
         }
 
         @Override
@@ -44,12 +46,19 @@ public interface RowPrinter extends AutoCloseable {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            out.print(line.toString(StandardCharsets.UTF_8));
-            line.reset();
+            if (lines.size() >= BUFFER_BYTES) {
+                printLines();
+            }
+        }
+
+        private void printLines() {
+            out.print(lines.toString(StandardCharsets.UTF_8));
+            lines.reset();
         }
 
         @Override
         public void close() {
+            printLines();
             out.flush();
         }
     }
