@@ -10,12 +10,13 @@ import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.wire.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -62,55 +63,62 @@ public final class AccountReader {
 
     /** Returns the accounts that can match a client named {@code user}: those with that name and the anonymous ones. */
     public static List<Account> find(Connection connection, String user) throws SQLException {
-        String sql = GRANTEES + " WHERE GRANTEE LIKE '''''@%' OR LEFT(GRANTEE, ?) = ?";
-        String prefix = "'" + user + "'@'";
-        try (PreparedStatement query = connection.prepareStatement(sql)) {
-            query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
-            query.setInt(1, prefix.codePointCount(0, prefix.length()));
-            query.setString(2, prefix);
-            List<Account> found = new ArrayList<>();
-            for (AccountName name : readNames(query)) {
-                if (name.user().isEmpty() || name.user().equals(user)) { // The SQL comparison was case-insensitive.
-                    readAccount(connection, name.user(), name.host()).ifPresent(found::add);
-                }
+        return find(connection, user, readNames(connection));
+    }
+
+    /** Works like {@link #find(Connection, String)}, but considers only the accounts in {@code names}. */
+    public static List<Account> find(Connection connection, String user, Names names) throws SQLException {
+        List<Account> found = new ArrayList<>();
+        for (String name : user.isEmpty() ? List.of("") : List.of(user, "")) {
+            for (String host : names.hostsOf(name)) {
+                readAccount(connection, name, host).ifPresent(found::add);
             }
-            boolean blocks = Jdbc.query(connection, row -> row.getBoolean(1), BLOCKS_ALL_ACCOUNTS)
-                    .contains(true);
-            found.replaceAll(account -> blocks ? account.limitedBy(AccountLimits.PASSWORD_ERRORS) : account);
-            return found;
         }
+        boolean blocks = Jdbc.query(connection, row -> row.getBoolean(1), BLOCKS_ALL_ACCOUNTS)
+                .contains(true);
+        found.replaceAll(account -> blocks ? account.limitedBy(AccountLimits.PASSWORD_ERRORS) : account);
+        return found;
     }
 
     /** Returns whether any account matches {@code predicate}. */
     public static boolean anyMatch(Connection connection, Predicate<Account> predicate) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(GRANTEES)) {
-            query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
-            for (AccountName name : readNames(query)) {
-                if (readAccount(connection, name.user(), name.host())
+        for (var user : readNames(connection).hostsByUser().entrySet()) {
+            for (String host : user.getValue()) {
+                if (readAccount(connection, user.getKey(), host)
                         .filter(predicate)
                         .isPresent()) {
                     return true;
                 }
             }
-            return false;
+        }
+        return false;
+    }
+
+    /** The names of all accounts at one moment. */
+    public record Names(Map<String, List<String>> hostsByUser) {
+        public List<String> hostsOf(String user) {
+            return hostsByUser.getOrDefault(user, List.of());
         }
     }
 
-    private record AccountName(String user, String host) {}
-
-    private static List<AccountName> readNames(PreparedStatement query) throws SQLException {
-        List<AccountName> names = new ArrayList<>();
-        try (ResultSet rows = query.executeQuery()) {
-            while (rows.next()) {
-                String grantee = rows.getString(1);
-                int separator = grantee.lastIndexOf("'@'"); // Names are quoted, but not escaped.
-                if (separator > 0) { // A grantee without a host is a role.
-                    names.add(new AccountName(
-                            grantee.substring(1, separator), grantee.substring(separator + 3, grantee.length() - 1)));
+    /** Lists the accounts. The engine lists all of them for any query, even one that selects a single user. */
+    public static Names readNames(Connection connection) throws SQLException {
+        Map<String, List<String>> hostsByUser = new LinkedHashMap<>();
+        try (Statement query = connection.createStatement()) {
+            query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+            try (ResultSet rows = query.executeQuery(GRANTEES)) {
+                while (rows.next()) {
+                    String grantee = rows.getString(1);
+                    int separator = grantee.lastIndexOf("'@'"); // Names are quoted, but not escaped.
+                    if (separator > 0) { // A grantee without a host is a role.
+                        hostsByUser
+                                .computeIfAbsent(grantee.substring(1, separator), _ -> new ArrayList<>(1))
+                                .add(grantee.substring(separator + 3, grantee.length() - 1));
+                    }
                 }
             }
         }
-        return names;
+        return new Names(hostsByUser);
     }
 
     private static Optional<Account> readAccount(Connection connection, String user, String host) throws SQLException {

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.log.history.LogHistory.CommitObserver;
 import io.shareddb.protocol.binlog.Checksum;
@@ -21,6 +22,7 @@ public final class LoggedStatements implements CommitObserver {
 
     private final List<CommitObserver> ddlObservers = new CopyOnWriteArrayList<>();
     private final Runnable onAccountChange;
+    private final RecentAccountChanges recent = new RecentAccountChanges();
     private volatile long accountsSeq;
 
     /** @param onAccountChange runs on the log's thread after {@link #accountsSeq} has advanced, and must not block */
@@ -36,6 +38,11 @@ public final class LoggedStatements implements CommitObserver {
         return accountsSeq;
     }
 
+    /** Returns whether an observed transaction after {@code seq} may have added an account that matches a name. */
+    public boolean mayHaveAddedAccount(String user, long seq) {
+        return recent.mayHaveAdded(user, seq);
+    }
+
     /** Adds a listener for DDL. It runs on the log's thread before the commit is published, and must not block. */
     public void addDdlListener(Consumer<LoggedDdl> listener) {
         ddlObservers.add(LoggedDdl.observer(listener));
@@ -43,7 +50,8 @@ public final class LoggedStatements implements CommitObserver {
 
     @Override
     public void onCommitted(long seq, @Nullable ByteBuffer events) {
-        if (AccountStatements.mayChangeAccounts(events)) {
+        if (events != null && AccountStatements.mayChangeAccounts(events)) {
+            recent.add(seq, AccountStatements.firstStatement(events));
             accountsSeq = seq;
             onAccountChange.run();
         }
@@ -74,12 +82,7 @@ public final class LoggedStatements implements CommitObserver {
             if (events == null) {
                 return false;
             }
-            EventCursor cursor = new EventCursor(events);
-            if (!cursor.moveToSecondEvent() || cursor.type() != EventType.QUERY) {
-                return false;
-            }
-            // The rest of the event names the default database, also in the BEGIN of each of MySQL's transactions.
-            ByteBuf query = QueryEvent.text(cursor.view(), Checksum.CRC32).slice();
+            ByteBuf query = firstStatement(events);
             int length = query.readableBytes();
             for (int offset = 0; offset < length; offset += CHUNK_BYTES - MAX_KEYWORD_LENGTH) {
                 String lowerCase = query.toString(
@@ -93,6 +96,16 @@ public final class LoggedStatements implements CommitObserver {
                 }
             }
             return false;
+        }
+
+        /** Returns a view of the text that follows the GTID event, which is empty if that is no statement. */
+        private static ByteBuf firstStatement(ByteBuffer events) {
+            EventCursor cursor = new EventCursor(events);
+            if (!cursor.moveToSecondEvent() || cursor.type() != EventType.QUERY) {
+                return Unpooled.EMPTY_BUFFER;
+            }
+            // The rest of the event names the default database, also in the BEGIN of each of MySQL's transactions.
+            return QueryEvent.text(cursor.view(), Checksum.CRC32).slice();
         }
     }
 }

@@ -33,7 +33,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -138,14 +137,13 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
      * @param engine supplies this node's engine, or empty while it is not running; called for each login, and must not
      *     block
      * @param remoteLookup the fallback for when this node's engine does not respond
-     * @param accountsSeq supplies the sequence number of the last account change
      */
     public EngineAccounts(
             Predicate<String> userFilter,
             Supplier<Optional<Source>> engine,
             RemoteLookup remoteLookup,
-            LongSupplier accountsSeq) {
-        this.cache = new AccountCache(accountsSeq, System::nanoTime);
+            AccountHistory history) {
+        this.cache = new AccountCache(history, System::nanoTime);
         this.userFilter = userFilter;
         this.engine = engine;
         this.remoteLookup = remoteLookup;
@@ -354,12 +352,28 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
         try (Connection connection = source.administration().getConnection()) {
             trustProxy(connection, source);
-            List<AccountReader.Account> accounts = read(connection, source, user);
+            source.prepare(connection);
+            AccountCache.KnownNames known = namesFor(user, connection, source, version);
+            List<AccountReader.Account> accounts =
+                    reachable(AccountReader.find(connection, user, known.names()), source);
             if (source.await().isEmpty()) {
-                cache.put(user, accounts, version);
+                cache.put(user, accounts, version.asOldAs(known.version()));
             }
             return accounts;
         }
+    }
+
+    private AccountCache.KnownNames namesFor(
+            String user, Connection connection, Source source, AccountCache.Version version) throws SQLException {
+        Optional<AccountCache.KnownNames> cached = cache.namesFor(user);
+        if (cached.isPresent()) {
+            return cached.get();
+        }
+        var read = new AccountCache.KnownNames(AccountReader.readNames(connection), version);
+        if (source.await().isEmpty()) {
+            cache.putNames(read);
+        }
+        return read;
     }
 
     /**
@@ -370,7 +384,10 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     public static List<AccountReader.Account> read(Connection connection, Source source, String user)
             throws SQLException {
         source.prepare(connection);
-        List<AccountReader.Account> all = AccountReader.find(connection, user);
+        return reachable(AccountReader.find(connection, user), source);
+    }
+
+    private static List<AccountReader.Account> reachable(List<AccountReader.Account> all, Source source) {
         if (source.path() == NetworkPath.LOCAL) {
             return all;
         }

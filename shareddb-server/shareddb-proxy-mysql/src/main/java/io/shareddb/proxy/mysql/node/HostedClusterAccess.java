@@ -17,6 +17,7 @@ import io.shareddb.log.io.WorkerPools;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.ProxyHost;
 import io.shareddb.proxy.Topology;
+import io.shareddb.proxy.mysql.accounts.AccountHistory;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
@@ -38,7 +39,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the MySQL proxy's view of the cluster from its node. Thread-safe and non-blocking. */
-final class HostedClusterAccess implements ClusterAccess {
+final class HostedClusterAccess implements ClusterAccess, AccountHistory {
     /** The maximum time that a check of an account waits for this node's engine to apply account changes. */
     private static final Duration ACCOUNT_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
@@ -106,6 +107,11 @@ final class HostedClusterAccess implements ClusterAccess {
     @Override
     public long accountsSeq() {
         return Math.max(unobservedSeq, statements.accountsSeq());
+    }
+
+    @Override
+    public boolean mayHaveAdded(String user, long seq) {
+        return seq < unobservedSeq || statements.mayHaveAddedAccount(user, seq);
     }
 
     @Override

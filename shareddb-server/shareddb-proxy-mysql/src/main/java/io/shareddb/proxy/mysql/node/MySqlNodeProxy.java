@@ -36,8 +36,7 @@ final class MySqlNodeProxy implements NodeProxy {
 
     MySqlNodeProxy(ProxyConfig config, LoginPolicy logins, ProxyHost host) {
         cluster = new HostedClusterAccess(host);
-        accounts = new EngineAccounts(
-                logins.admitsUser(), cluster::accounts, user -> findOnPeers(host, user), cluster::accountsSeq);
+        accounts = new EngineAccounts(logins.admitsUser(), cluster::accounts, user -> findOnPeers(host, user), cluster);
         host.onChange(role -> accounts.engineChanged());
         proxy = MySqlEndpoint.create(
                 config,

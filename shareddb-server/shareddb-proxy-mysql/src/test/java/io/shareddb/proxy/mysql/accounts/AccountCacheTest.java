@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.wire.Bytes;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AccountCacheTest {
@@ -25,6 +26,33 @@ class AccountCacheTest {
         accountsSeq++;
 
         assertThat(cache.get("app")).isEmpty();
+    }
+
+    @Test
+    void namesServeEachKnownUserThatNoLaterChangeMayHaveAdded() {
+        AccountCache selective = new AccountCache(
+                new AccountHistory() {
+                    @Override
+                    public long accountsSeq() {
+                        return accountsSeq;
+                    }
+
+                    @Override
+                    public boolean mayHaveAdded(String user, long seq) {
+                        return seq < accountsSeq && user.equals("changed");
+                    }
+                },
+                () -> nanos);
+        var names = new AccountReader.Names(Map.of("app", List.of("%"), "changed", List.of("%")));
+        selective.putNames(new AccountCache.KnownNames(names, selective.version()));
+
+        accountsSeq++;
+
+        assertThat(selective.namesFor("app")).isPresent();
+        assertThat(selective.namesFor("changed")).isEmpty();
+        assertThat(selective.namesFor("unknown")).isEmpty();
+        nanos += AccountCache.MAX_AGE.toNanos();
+        assertThat(selective.namesFor("app")).isEmpty();
     }
 
     @Test
