@@ -61,6 +61,7 @@ public final class Schema {
     private final Map<String, SequenceValue> sequences = new HashMap<>();
 
     private final Purpose purpose;
+    private final Predicate<TableName> copied;
 
     private enum Purpose {
         BACKUP,
@@ -68,18 +69,27 @@ public final class Schema {
         IMPORT
     }
 
-    private Schema(Purpose purpose) {
+    private Schema(Purpose purpose, Predicate<TableName> copied) {
         this.purpose = purpose;
+        this.copied = copied;
     }
 
     /** Reads all databases, with a placeholder for each table that the engine prints ambiguously. Blocks. */
     public static Schema readForBackup(DataSource engine) {
-        return read(new Schema(Purpose.BACKUP), engine, database -> true, table -> true);
+        return read(new Schema(Purpose.BACKUP, table -> true), engine, database -> true, table -> true);
     }
 
     /** Reads the databases that {@code databaseFilter} accepts. Blocks. */
     public static Schema read(DataSource engine, Predicate<String> databaseFilter) {
-        return read(new Schema(Purpose.RESTORE), engine, databaseFilter, table -> true);
+        return read(engine, databaseFilter, table -> true);
+    }
+
+    /**
+     * Reads the databases that {@code databaseFilter} accepts, but only the printed definition of a table that is not
+     * {@code copied}. That text shows its foreign keys, and takes a fraction of the time. Blocks.
+     */
+    public static Schema read(DataSource engine, Predicate<String> databaseFilter, Predicate<TableName> copied) {
+        return read(new Schema(Purpose.RESTORE, copied), engine, databaseFilter, table -> true);
     }
 
     /**
@@ -88,7 +98,7 @@ public final class Schema {
      */
     public static Schema readForImport(
             DataSource engine, Predicate<String> databaseFilter, Predicate<TableName> tableFilter) {
-        return read(new Schema(Purpose.IMPORT), engine, databaseFilter, tableFilter);
+        return read(new Schema(Purpose.IMPORT, table -> true), engine, databaseFilter, tableFilter);
     }
 
     private static Schema read(
@@ -199,6 +209,10 @@ public final class Schema {
                 case "SEQUENCE" -> addSequence(session, readObject(session, Kind.SEQUENCE, table));
                 default -> {
                     SchemaObject object = readTable(session, table);
+                    if (!copied.test(table)) {
+                        add(object);
+                        continue;
+                    }
                     printedTables.put(object.id(), object);
                     if (purpose != Purpose.IMPORT && StopwordSetting.appliesTo(table, object.sql())) {
                         object = object.withSettings(

@@ -16,12 +16,14 @@ import io.shareddb.engine.mysql.managed.SnapshotFiles;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.mysql.scratch.TableSelector;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Restores earlier states of MariaDB and MySQL. Thread-safe; methods block. */
 public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
@@ -35,7 +37,10 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
         }
     }
 
-    /** Withholds the rows of the tables that the restore either ignores or replaces as a whole. */
+    /**
+     * Withholds the rows of the tables that the restore either ignores or replaces as a whole. A restore of only tables
+     * omits all other tables.
+     */
     @Override
     public List<TableChecksum> loadSource(
             ScratchInstance source,
@@ -50,14 +55,21 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
         }
         ScratchEngine engine = ((MySqlScratchInstance) source).engine();
         RestoreScope scope = scope(only, true);
-        Schema live = Schema.read(target().engine().administration(), scope::includesDatabase);
+        Schema live = Schema.read(target().engine().administration(), scope::includesDatabase, scope::includesTable);
         // The restore must check stored columns, because the cluster computes them again.
         Predicate<SchemaObject> withhold = table -> !scope.includes(table)
                 || (live.find(table).filter(table::hasSameDdl).isEmpty()
                         && !table.sql().contains(" STORED"));
-        var _ = DumpLoader.withholding(engine, manifest, withhold).load(in, "", taskContext);
+        // A view may need any table.
+        boolean onlyTables = manifest.stream()
+                .map(table -> table.database() + "." + table.name())
+                .collect(Collectors.toSet())
+                .containsAll(scope.only());
+        TableSelector selector = new TableSelector(object -> !onlyTables || scope.includes(object));
+        var _ = DumpLoader.withholding(engine, manifest, selector, withhold).load(in, "", taskContext);
         return manifest.stream()
-                .filter(table -> !engine.withheldRows().contains(table))
+                .filter(table ->
+                        !engine.withheldRows().contains(table) && !selector.hasOmitted(table.database(), table.name()))
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import io.shareddb.engine.backup.RestoreEngine.RestoreResult;
 import io.shareddb.engine.backup.RestoreException;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.CopyChecks;
@@ -20,6 +21,7 @@ import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.mysql.scratch.WithheldRows;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Compares the cluster's data with a scratch engine, or restores it to that engine's state. All methods block. An
@@ -118,8 +120,10 @@ final class Restore implements RestoreEngine.Plan {
     }
 
     private RestoreDiff compareSchemas() {
+        // An upload may have borrowed any table.
+        Predicate<TableName> copied = table -> !scope.exact() || scope.includesTable(table);
         return new RestoreDiff(
-                Schema.read(target.engine().administration(), scope::includesDatabase),
+                Schema.read(target.engine().administration(), scope::includesDatabase, copied),
                 sourceSchema,
                 scope,
                 withheld::find);

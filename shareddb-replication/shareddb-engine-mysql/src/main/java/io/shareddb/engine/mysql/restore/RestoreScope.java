@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import java.util.List;
 
@@ -17,6 +18,12 @@ record RestoreScope(List<String> only, boolean exact) {
 
     boolean includes(SchemaObject object) {
         return only.isEmpty() || only.stream().anyMatch(name -> matches(name, object));
+    }
+
+    boolean includesTable(TableName table) {
+        return only.isEmpty()
+                || only.contains(table.database())
+                || only.contains(table.database() + "." + table.name());
     }
 
     static boolean matches(String name, SchemaObject object) {

@@ -60,6 +60,7 @@ public final class DumpLoader {
     private final ScratchEngine engine;
     private final boolean trusted;
     private final Optional<ClusterContext> cluster;
+    private final TableSelector selector;
     private final Diverter diverter;
     private final Map<TableName, String> placeholders = new LinkedHashMap<>();
     private final List<Long> skippedLines = new ArrayList<>();
@@ -75,8 +76,14 @@ public final class DumpLoader {
         boolean divert(Spool statement) throws IOException;
     }
 
-    private DumpLoader(ScratchEngine engine, Optional<ClusterContext> cluster, Diverter diverter) {
+    private DumpLoader(ScratchEngine engine, Optional<ClusterContext> cluster) {
+        this(engine, cluster, new TableSelector(_ -> true), Diverter.NONE);
+    }
+
+    private DumpLoader(
+            ScratchEngine engine, Optional<ClusterContext> cluster, TableSelector selector, Diverter diverter) {
         this.engine = engine;
+        this.selector = selector;
         this.diverter = diverter;
         this.cluster = cluster;
         this.trusted = cluster.isEmpty();
@@ -84,7 +91,7 @@ public final class DumpLoader {
 
     /** Returns a loader for a dump that this cluster has written. The dump runs with all privileges. */
     public static DumpLoader ofOwnDump(ScratchEngine engine) {
-        return new DumpLoader(engine, Optional.empty(), Diverter.NONE);
+        return new DumpLoader(engine, Optional.empty());
     }
 
     /**
@@ -92,11 +99,15 @@ public final class DumpLoader {
      * {@link ScratchEngine#withheldRows}.
      *
      * @param manifest the checksums of the dump's tables; a table without an engine digest is always loaded
+     * @param selector selects the tables to create
      * @param withhold selects the tables to leave empty
      */
     public static DumpLoader withholding(
-            ScratchEngine engine, List<TableChecksum> manifest, Predicate<SchemaObject> withhold) {
-        return new DumpLoader(engine, Optional.empty(), new RowDiverter(engine.withheldRows(), () -> {
+            ScratchEngine engine,
+            List<TableChecksum> manifest,
+            TableSelector selector,
+            Predicate<SchemaObject> withhold) {
+        return new DumpLoader(engine, Optional.empty(), selector, new RowDiverter(engine.withheldRows(), () -> {
             Set<String> names =
                     Schema.read(engine.access().administration(), database -> true)
                             .objects(SchemaObject.Kind.TABLE)
@@ -114,7 +125,7 @@ public final class DumpLoader {
      * Returns a loader for an untrusted file. The file is interpreted as if a client of {@code cluster} had sent it.
      */
     static DumpLoader ofUpload(ScratchEngine engine, ClusterContext cluster) {
-        return new DumpLoader(engine, Optional.of(cluster), Diverter.NONE);
+        return new DumpLoader(engine, Optional.of(cluster));
     }
 
     /** Returns the definer of objects that a dump creates without a {@code DEFINER} clause. */
@@ -150,7 +161,7 @@ public final class DumpLoader {
                     adopt(variables.get(), connection);
                     continue;
                 }
-                if (diverter.divert(statement)) {
+                if ((trusted && selector.omits(statement)) || diverter.divert(statement)) {
                     continue;
                 }
                 try {
@@ -165,6 +176,9 @@ public final class DumpLoader {
                         }
                     }
                 } catch (EngineException e) {
+                    if (EngineErrors.code(e) == EngineErrors.UNKNOWN_TABLE && selector.mayLackTable()) {
+                        continue;
+                    }
                     if (!isBackup
                             || EngineErrors.code(e) != EngineErrors.UNKNOWN_COLUMN
                             || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {

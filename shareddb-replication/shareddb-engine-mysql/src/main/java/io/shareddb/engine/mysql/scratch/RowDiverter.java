@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * {@link WithheldRows}. Not thread-safe.
  */
 final class RowDiverter implements DumpLoader.Diverter {
-    private static final int HEAD_BYTES = 512;
+    static final int HEAD_BYTES = 512;
     private static final String NAME = "((?:`[^`]*+`)++)";
-    private static final Pattern USE = Pattern.compile("USE ?" + NAME);
-    private static final Pattern INSERT = Pattern.compile("INSERT INTO " + NAME + " \\(");
+    static final Pattern USE = Pattern.compile("USE ?" + NAME);
+    static final Pattern INSERT = Pattern.compile("INSERT INTO " + NAME + " \\(");
 
     private final WithheldRows withheld;
     private final Supplier<List<TableChecksum>> chooser;
