@@ -13,6 +13,7 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.check.DatabaseObject;
 import io.shareddb.engine.check.Fingerprint;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -43,6 +44,11 @@ final class Comparison {
     private static final int MAX_CONFIRMATION_ROUNDS = 2;
     private static final int MAX_ATTEMPTS = 2;
     private static final int BATCH_SIZE = 20;
+
+    /** A batch of small objects grows to this size, which saves requests and queries. Progress stays visible. */
+    private static final int MAX_BATCH_SIZE = 320;
+
+    private static final Duration QUICK_BATCH = Duration.ofSeconds(2);
     private static final int MAX_SUSPECTS = 10_000;
     private static final int MAX_LISTED = 100;
     private static final int MAX_ROW_SEARCHES = 10;
@@ -203,8 +209,11 @@ final class Comparison {
         tables = (int)
                 objects.stream().filter(object -> object.kind().equals("table")).count();
         progress.phase("Comparing " + formatCount(tables, "table") + " at transaction " + seq);
-        int done = 0;
-        for (List<DatabaseObject> batch : batches(objects)) {
+        List<DatabaseObject> all = List.copyOf(objects);
+        int batchSize = BATCH_SIZE;
+        for (int done = 0; done < all.size(); ) {
+            List<DatabaseObject> batch = all.subList(done, Math.min(done + batchSize, all.size()));
+            long startNanos = System.nanoTime();
             collectVotes(coordinator, batch).forEach((object, objectVotes) -> {
                 rows += objectVotes.maxRows();
                 if (!objectVotes.isUnanimous()) {
@@ -215,6 +224,8 @@ final class Comparison {
                 throw new ProblemException(
                         Problem.conflict("more than " + formatCount(MAX_SUSPECTS, "object") + " differ"));
             }
+            boolean quick = System.nanoTime() - startNanos < QUICK_BATCH.toNanos();
+            batchSize = Math.clamp(quick ? 2L * batchSize : batchSize / 2, BATCH_SIZE, MAX_BATCH_SIZE);
             done += batch.size();
             progress.percent(99.0 * done / objects.size());
         }

@@ -7,10 +7,8 @@ import io.shareddb.engine.check.Buckets;
 import io.shareddb.engine.check.Checksummer;
 import io.shareddb.engine.check.ConsistentRead;
 import io.shareddb.engine.check.DatabaseObject;
-import io.shareddb.engine.check.Fingerprint;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -86,11 +84,7 @@ sealed interface Step {
     record Fingerprints(List<DatabaseObject> objects, List<DatabaseObject> withRows) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
-            List<Fingerprint> all = new ArrayList<>();
-            for (DatabaseObject object : objects) {
-                all.add(session.consistentRead().fingerprint(object, withRows.contains(object)));
-            }
-            return all;
+            return session.consistentRead().fingerprints(objects, Set.copyOf(withRows)::contains);
         }
     }
 

@@ -4,6 +4,7 @@ import io.shareddb.engine.check.Fingerprint.Checksum;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +29,8 @@ public interface ConsistentRead extends AutoCloseable {
     /** Lists the objects to compare. */
     List<DatabaseObject> objects() throws IOException;
 
-    /**
-     * Computes the fingerprint of {@code object}. An engine error is reported in the result instead of being thrown.
-     */
-    Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException;
+    /** Computes the fingerprint of each object, in order. An engine error is reported in the object's result. */
+    List<Fingerprint> fingerprints(List<DatabaseObject> objects, Predicate<DatabaseObject> withRows) throws IOException;
 
     /**
      * Returns the checksums of the rows in {@code buckets}, grouped by the first {@code bits} bits of their key hash.

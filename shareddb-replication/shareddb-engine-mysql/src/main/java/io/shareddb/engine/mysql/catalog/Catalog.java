@@ -13,6 +13,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,10 @@ public final class Catalog<E extends Exception> {
     private static final String ROUTINES =
             "SELECT routine_type, routine_schema, routine_name, routine_name, definer, ''"
                     + " FROM information_schema.routines";
+    private static final String COLUMNS = "SELECT column_name, data_type, column_type, is_nullable, column_default,"
+            + " extra, column_comment, character_set_name, generation_expression, column_key, table_name"
+            + " FROM information_schema.columns";
+
     private static final String WHERE_TABLE = " WHERE table_schema=? AND table_name=?";
     private static final String ONE_TABLE = " FROM information_schema.tables" + WHERE_TABLE;
 
@@ -283,22 +289,44 @@ public final class Catalog<E extends Exception> {
 
     /** Returns the columns in order, including invisible ones but not MariaDB's implicit period columns. */
     public List<Column> columns(String database, String table) throws E {
-        String sql = "SELECT column_name, data_type, column_type, is_nullable, column_default, extra, column_comment,"
-                + " character_set_name, generation_expression, column_key FROM information_schema.columns"
-                + WHERE_TABLE + " ORDER BY ordinal_position";
-        return query(sql, database, table).stream()
-                .map(row -> new Column(
-                        row.text(0),
-                        row.text(1),
-                        row.text(2),
-                        row.text(3).equals("YES"),
-                        row.values().get(4),
-                        row.text(5),
-                        row.text(6),
-                        row.text(7),
-                        row.text(8),
-                        row.text(9).equals("PRI")))
+        return query(COLUMNS + WHERE_TABLE + " ORDER BY ordinal_position", database, table).stream()
+                .map(Catalog::toColumn)
                 .toList();
+    }
+
+    /** Returns the {@link #columns(String, String) columns} of several tables of one database, by table. */
+    public Map<String, List<Column>> columnsByTable(String database, List<String> tables) throws E {
+        return queryTables(COLUMNS, database, tables, " ORDER BY ordinal_position").stream()
+                .collect(Collectors.groupingBy(
+                        row -> row.text(10), Collectors.mapping(Catalog::toColumn, Collectors.toList())));
+    }
+
+    /** Returns the tables, views and sequences of one database that have these names, possibly in another case. */
+    public List<TableName> tablesNamed(String database, List<String> tables) throws E {
+        return queryTables(TABLE_COLUMNS + " FROM information_schema.tables", database, tables, "").stream()
+                .map(Catalog::toTable)
+                .toList();
+    }
+
+    private List<Row> queryTables(String select, String database, List<String> tables, String order) throws E {
+        String placeholders = String.join(",", Collections.nCopies(tables.size(), "?"));
+        return query(
+                select + " WHERE table_schema=? AND table_name IN (" + placeholders + ")" + order,
+                Stream.concat(Stream.of(database), tables.stream()).toArray(String[]::new));
+    }
+
+    private static Column toColumn(Row row) {
+        return new Column(
+                row.text(0),
+                row.text(1),
+                row.text(2),
+                row.text(3).equals("YES"),
+                row.values().get(4),
+                row.text(5),
+                row.text(6),
+                row.text(7),
+                row.text(8),
+                row.text(9).equals("PRI"));
     }
 
     /** Returns the column names of each of {@link #tables()} in order, keyed by {@link TableName#quoted()}. */

@@ -9,13 +9,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads definitions as text that is only hashed or compared. Nodes of different versions compare these hashes, so the
@@ -31,9 +34,33 @@ public final class DefinitionTexts {
     private static final String WITHOUT_VIEWS = "{without views}"; // Stands for Catalog.withoutViews.
     private static final String WHERE_TABLE = " WHERE table_schema=%1$s AND table_name=%2$s";
 
+    /** Precedes the columns of each row in {@link #TABLE_QUERIES}. */
+    private static final String OF_TABLES = "SELECT table_name, ";
+
+    private static final String WHERE_TABLES = " WHERE table_schema=%1$s AND table_name IN (%2$s)";
+
     /** The last column is no part of a definition's lines, which must equal those of older releases. */
-    private static final String INDEX_QUERY = "SELECT index_name, seq_in_index, column_name, non_unique, sub_part,"
-            + " index_type FROM information_schema.statistics" + WHERE_TABLE;
+    private static final String INDEX_QUERY = OF_TABLES + "index_name, seq_in_index, column_name, non_unique,"
+            + " sub_part, index_type FROM information_schema.statistics" + WHERE_TABLES;
+
+    /**
+     * The queries that read the definitions of several tables. {@code SHOW CREATE} is unsuitable, because its text
+     * contains counters and changes when a table is copied.
+     */
+    private static final List<String> TABLE_QUERIES = List.of(
+            OF_TABLES + "table_type, engine FROM information_schema.tables" + WHERE_TABLES,
+            OF_TABLES + "ordinal_position, column_name, column_type, is_nullable, column_default, collation_name,"
+                    + " INSTR(extra, 'auto_increment')>0 FROM information_schema.columns" + WHERE_TABLES,
+            INDEX_QUERY,
+            OF_TABLES + "column_name, referenced_table_name, referenced_column_name"
+                    + " FROM information_schema.key_column_usage" + WHERE_TABLES,
+            // Each engine runs cascades itself. A snapshot may swap RESTRICT and its synonym NO ACTION.
+            OF_TABLES + "referenced_table_name, REPLACE(CONCAT(update_rule, delete_rule), 'NO ACTION', 'RESTRICT')"
+                    + " FROM information_schema.referential_constraints"
+                    + " WHERE constraint_schema=%1$s AND table_name IN (%2$s)",
+            "SELECT event_object_table, trigger_name, event_manipulation, action_timing, action_statement, definer"
+                    + " FROM information_schema.triggers"
+                    + " WHERE event_object_schema=%1$s AND event_object_table IN (%2$s)");
 
     /** Queries that each return object names and the text of their definitions. */
     private static final List<String> DIGEST_QUERIES = List.of(
@@ -54,38 +81,18 @@ public final class DefinitionTexts {
                     + " interval_field, execute_at) AS text FROM information_schema.events WHERE event_schema NOT IN "
                     + SYSTEM_DATABASES);
 
-    /**
-     * The queries that read a definition, by kind of object. {@code SHOW CREATE} is unsuitable, because its text
-     * contains counters and changes when a table is copied.
-     */
-    private static final Map<String, List<String>> CHECK_QUERIES = Map.of(
+    /** The query that reads the definition of any other object, by its kind. */
+    private static final Map<String, String> CHECK_QUERIES = Map.of(
             "database",
-            List.of("SELECT default_collation_name FROM information_schema.schemata WHERE schema_name=%2$s"),
-            "table",
-            List.of(
-                    "SELECT table_type, engine FROM information_schema.tables" + WHERE_TABLE,
-                    "SELECT ordinal_position, column_name, column_type, is_nullable, column_default, collation_name,"
-                            + " INSTR(extra, 'auto_increment')>0 FROM information_schema.columns" + WHERE_TABLE,
-                    INDEX_QUERY,
-                    "SELECT column_name, referenced_table_name, referenced_column_name"
-                            + " FROM information_schema.key_column_usage" + WHERE_TABLE,
-                    // Each engine runs cascades itself. A snapshot may swap RESTRICT and its synonym NO ACTION.
-                    "SELECT referenced_table_name, REPLACE(CONCAT(update_rule, delete_rule), 'NO ACTION', 'RESTRICT')"
-                            + " FROM information_schema.referential_constraints"
-                            + " WHERE constraint_schema=%1$s AND table_name=%2$s",
-                    "SELECT trigger_name, event_manipulation, action_timing, action_statement, definer"
-                            + " FROM information_schema.triggers"
-                            + " WHERE event_object_schema=%1$s AND event_object_table=%2$s"),
+            "SELECT default_collation_name FROM information_schema.schemata WHERE schema_name=%2$s",
             "view",
-            List.of("SELECT view_definition, definer, security_type FROM information_schema.views" + WHERE_TABLE),
+            "SELECT view_definition, definer, security_type FROM information_schema.views" + WHERE_TABLE,
             "routine",
-            List.of("SELECT routine_type, routine_definition, definer, security_type"
-                    + " FROM information_schema.routines WHERE routine_schema=%1$s AND routine_name=%2$s"),
+            "SELECT routine_type, routine_definition, definer, security_type"
+                    + " FROM information_schema.routines WHERE routine_schema=%1$s AND routine_name=%2$s",
             "event",
-            List.of("SELECT event_definition, interval_value, interval_field"
-                    + " FROM information_schema.events WHERE event_schema=%1$s AND event_name=%2$s"),
-            "account",
-            List.of("SELECT plugin FROM mysql.user WHERE CONCAT(user, '@', host)=%2$s"));
+            "SELECT event_definition, interval_value, interval_field"
+                    + " FROM information_schema.events WHERE event_schema=%1$s AND event_name=%2$s");
 
     /** Queries whose results change with every DDL statement on a database, table, view or trigger of MariaDB. */
     private static final List<String> CHANGE_QUERIES = List.of(
@@ -187,31 +194,63 @@ public final class DefinitionTexts {
     }
 
     /**
-     * Describes one object.
+     * Describes one object that is neither a table nor an account.
      *
-     * @param kind {@code database}, {@code table}, {@code view}, {@code routine}, {@code event} or {@code account}
-     * @param database the containing database; empty for a database and for an account
+     * @param kind {@code database}, {@code view}, {@code routine} or {@code event}
+     * @param database the containing database; empty for a database
      */
     public static Description ofObject(BulkConnection connection, String kind, String database, String name)
             throws IOException {
-        List<String> lines = new ArrayList<>();
-        boolean hasFullTextIndex = false;
-        for (String template : CHECK_QUERIES.getOrDefault(kind, List.of())) {
-            for (var row : connection.rows(template.formatted(Quoting.string(database), Quoting.string(name)))) {
-                if (template.equals(INDEX_QUERY)) {
-                    hasFullTextIndex |= "FULLTEXT".equals(row.getLast());
-                    lines.add(row.subList(0, row.size() - 1).toString());
-                } else {
-                    lines.add(row.toString());
+        String template = CHECK_QUERIES.get(kind);
+        List<List<@Nullable String>> rows = template == null
+                ? List.of()
+                : connection.rows(template.formatted(Quoting.string(database), Quoting.string(name)));
+        return new Description(rows.stream().map(Object::toString).toList(), false);
+    }
+
+    /** Describes tables of one database by name, with as many queries as one table needs. */
+    public static Map<String, Description> ofTables(BulkConnection connection, String database, List<String> names)
+            throws IOException {
+        Map<String, List<String>> lines = new HashMap<>();
+        Set<String> withFullTextIndex = new HashSet<>();
+        for (String template : TABLE_QUERIES) {
+            for (var row : connection.rows(template.formatted(Quoting.string(database), Quoting.strings(names)))) {
+                String table = String.valueOf(row.getFirst());
+                boolean isIndex = template.equals(INDEX_QUERY);
+                if (isIndex && "FULLTEXT".equals(row.getLast())) {
+                    withFullTextIndex.add(table);
                 }
+                lines.computeIfAbsent(table, _ -> new ArrayList<>())
+                        .add(row.subList(1, row.size() - (isIndex ? 1 : 0)).toString());
             }
         }
-        if (kind.equals("account") && !lines.isEmpty()) {
-            connection
-                    .rows("SHOW GRANTS FOR " + Quoting.account(name))
-                    .forEach(row -> lines.add(withStableRoutine(withSortedColumns(withStableQuotes(row.toString())))));
+        return names.stream()
+                .collect(Collectors.toMap(
+                        name -> name,
+                        name -> new Description(
+                                lines.getOrDefault(name, List.of()), withFullTextIndex.contains(name))));
+    }
+
+    /** Describes accounts by their names, which have the form {@code user@host}. */
+    public static Map<String, Description> ofAccounts(BulkConnection connection, List<String> names)
+            throws IOException {
+        Map<String, List<String>> plugins = new HashMap<>();
+        for (var row : connection.rows("SELECT CONCAT(user, '@', host), plugin FROM mysql.user"
+                + " WHERE CONCAT(user, '@', host) IN (" + Quoting.strings(names) + ")")) {
+            plugins.computeIfAbsent(String.valueOf(row.getFirst()), _ -> new ArrayList<>())
+                    .add(row.subList(1, row.size()).toString());
         }
-        return new Description(lines, hasFullTextIndex);
+        Map<String, Description> descriptions = new HashMap<>();
+        for (String name : names) {
+            List<String> lines = new ArrayList<>(plugins.getOrDefault(name, List.of()));
+            if (!lines.isEmpty()) {
+                for (var row : connection.rows("SHOW GRANTS FOR " + Quoting.account(name))) {
+                    lines.add(withStableRoutine(withSortedColumns(withStableQuotes(row.toString()))));
+                }
+            }
+            descriptions.put(name, new Description(lines, false));
+        }
+        return descriptions;
     }
 
     /** Masks non-ASCII characters in the grant of a routine, which an engine garbles when it reloads its privileges. */

@@ -16,9 +16,12 @@ import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +43,14 @@ final class ObjectCatalog {
      * @param keyColumns the number of key columns
      */
     record ScanQuery(String sql, List<String> columns, int keyColumns) {}
+
+    /**
+     * The current definition of an object.
+     *
+     * @param storageEngine in lower case; empty for a sequence and for any other object that is not a table
+     * @param columns those of a table
+     */
+    record Definition(DefinitionTexts.Description description, String storageEngine, List<Column> columns) {}
 
     ObjectCatalog(BulkConnection connection) {
         this.connection = connection;
@@ -72,8 +83,43 @@ final class ObjectCatalog {
         return objects;
     }
 
-    DefinitionTexts.Description describe(DatabaseObject object) throws IOException {
-        return DefinitionTexts.ofObject(connection, object.kind(), object.database(), object.name());
+    Definition read(DatabaseObject object) throws IOException {
+        return Objects.requireNonNull(read(List.of(object)).get(object));
+    }
+
+    /** Reads objects of one kind and database together, because each query of the catalog has a high fixed cost. */
+    Map<DatabaseObject, Definition> read(List<DatabaseObject> objects) throws IOException {
+        String kind = objects.getFirst().kind();
+        String database = objects.getFirst().database();
+        List<String> names = objects.stream().map(DatabaseObject::name).toList();
+        if (kind.equals("table")) {
+            return readTables(database, names);
+        }
+        Map<String, DefinitionTexts.Description> accounts =
+                kind.equals("account") ? DefinitionTexts.ofAccounts(connection, names) : Map.of();
+        Map<DatabaseObject, Definition> definitions = new HashMap<>();
+        for (DatabaseObject object : objects) {
+            DefinitionTexts.Description description = accounts.containsKey(object.name())
+                    ? accounts.get(object.name())
+                    : DefinitionTexts.ofObject(connection, kind, database, object.name());
+            definitions.put(object, new Definition(description, "", List.of()));
+        }
+        return definitions;
+    }
+
+    private Map<DatabaseObject, Definition> readTables(String database, List<String> names) throws IOException {
+        Map<String, String> engines = new HashMap<>();
+        for (TableName table : catalog.tablesNamed(database, names)) {
+            engines.put(table.name(), table.isSequence() ? "" : table.engine().toLowerCase(Locale.ROOT));
+        }
+        Map<String, List<Column>> columns = catalog.columnsByTable(database, names);
+        Map<DatabaseObject, Definition> definitions = new HashMap<>();
+        DefinitionTexts.ofTables(connection, database, names)
+                .forEach((name, description) -> definitions.put(
+                        new DatabaseObject("table", database, name),
+                        new Definition(
+                                description, engines.getOrDefault(name, ""), columns.getOrDefault(name, List.of()))));
+        return definitions;
     }
 
     /** Returns a hash of an object's definition, or an empty string if the object does not exist. */
@@ -86,25 +132,11 @@ final class ObjectCatalog {
     }
 
     /**
-     * Returns the storage engine in lower case, or an empty string for a sequence or any other object that is not a
-     * table.
-     */
-    String storageEngine(DatabaseObject object) throws IOException {
-        if (!object.kind().equals("table")) {
-            return "";
-        }
-        return catalog.table(object.database(), object.name())
-                .filter(table -> !table.isSequence())
-                .map(table -> table.engine().toLowerCase(Locale.ROOT))
-                .orElse("");
-    }
-
-    /**
      * Builds the query for a table. Virtual columns are omitted unless they belong to the key, because their values may
      * depend on the time of the read.
      */
-    ScanQuery scanQuery(DatabaseObject table) throws IOException {
-        List<Column> scanned = catalog.columns(table.database(), table.name()).stream()
+    static ScanQuery scanQuery(DatabaseObject table, Definition definition) {
+        List<Column> scanned = definition.columns().stream()
                 .filter(column -> !column.isGenerated()
                         || column.inPrimaryKey()
                         || (column.extra().contains("STORED") && !column.isPeriod()))

@@ -10,8 +10,8 @@ import io.shareddb.engine.check.Fingerprint.Checksum;
 import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.admin.StopwordSetting;
-import io.shareddb.engine.mysql.catalog.DefinitionTexts;
 import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.check.ObjectCatalog.Definition;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.BulkConnection.RowSink;
@@ -23,16 +23,23 @@ import io.shareddb.log.history.ReadableHistory;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One consistent read of a MariaDB or MySQL engine. */
 final class ReadView implements ConsistentRead {
+    private static final Logger log = LoggerFactory.getLogger(ReadView.class);
+
     /** The maximum time for which a follower's engine stays paused if the leader does not respond. */
     static final Duration LEASE = Duration.ofSeconds(3);
 
@@ -133,19 +140,45 @@ final class ReadView implements ConsistentRead {
     }
 
     @Override
-    public Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException {
-        try {
-            DefinitionTexts.Description description = catalog.describe(object);
-            String definition = ObjectCatalog.definitionHash(description.lines());
-            String settings = description.hasFullTextIndex() ? stopwordSetting(object) : null;
-            if (!withRows) {
-                return new Fingerprint(definition, Checksum.EMPTY, true, "", settings);
+    public List<Fingerprint> fingerprints(List<DatabaseObject> objects, Predicate<DatabaseObject> withRows)
+            throws IOException {
+        Map<DatabaseObject, Definition> definitions = readTogether(objects);
+        List<Fingerprint> all = new ArrayList<>();
+        for (DatabaseObject object : objects) {
+            all.add(fingerprint(object, definitions.get(object), withRows.test(object)));
+        }
+        return all;
+    }
+
+    /** Omits a group of objects if an error occurs, which may concern only one of them. */
+    private Map<DatabaseObject, Definition> readTogether(List<DatabaseObject> objects) throws IOException {
+        Map<List<String>, List<DatabaseObject>> groups =
+                objects.stream().collect(Collectors.groupingBy(object -> List.of(object.kind(), object.database())));
+        Map<DatabaseObject, Definition> definitions = new HashMap<>();
+        for (List<DatabaseObject> group : groups.values()) {
+            try {
+                definitions.putAll(catalog.read(group));
+            } catch (EngineException e) {
+                log.debug("reading {} objects one by one: {}", group.size(), e.getMessage());
             }
-            String storage = catalog.storageEngine(object);
-            Checksum content = PERSISTENT_ENGINES.contains(storage)
-                    ? checksums(object, Buckets.ALL, 0).getOrDefault(0L, Checksum.EMPTY)
+        }
+        return definitions;
+    }
+
+    private Fingerprint fingerprint(DatabaseObject object, @Nullable Definition known, boolean withRows)
+            throws IOException {
+        try {
+            Definition definition = known == null ? catalog.read(object) : known;
+            String hash = ObjectCatalog.definitionHash(definition.description().lines());
+            boolean innodb = definition.storageEngine().equals("innodb");
+            String settings = innodb && definition.description().hasFullTextIndex() ? stopwordSetting(object) : null;
+            if (!withRows) {
+                return new Fingerprint(hash, Checksum.EMPTY, true, "", settings);
+            }
+            Checksum content = PERSISTENT_ENGINES.contains(definition.storageEngine())
+                    ? checksums(object, definition, Buckets.ALL, 0).getOrDefault(0L, Checksum.EMPTY)
                     : Checksum.EMPTY;
-            return new Fingerprint(definition, content, storage.equals("innodb"), "", settings);
+            return new Fingerprint(hash, content, innodb, "", settings);
         } catch (EngineException e) {
             if (!(e.getCause() instanceof SQLException cause)) {
                 throw e;
@@ -158,10 +191,7 @@ final class ReadView implements ConsistentRead {
     }
 
     /** Returns null if the table has no such setting, or if the engine does not report it. */
-    private @Nullable String stopwordSetting(DatabaseObject table) throws IOException {
-        if (!catalog.storageEngine(table).equals("innodb")) {
-            return null;
-        }
+    private @Nullable String stopwordSetting(DatabaseObject table) {
         try (AdminSession session = AdminSession.open(access.administration())) {
             session.discardOnClose();
             session.execute("SET SESSION lock_wait_timeout=5");
@@ -173,9 +203,14 @@ final class ReadView implements ConsistentRead {
 
     @Override
     public Map<Long, Checksum> checksums(DatabaseObject table, Buckets buckets, int bits) throws IOException {
-        ObjectCatalog.ScanQuery scan = catalog.scanQuery(table);
+        return checksums(table, catalog.read(table), buckets, bits);
+    }
+
+    private Map<Long, Checksum> checksums(DatabaseObject table, Definition definition, Buckets buckets, int bits)
+            throws IOException {
+        ObjectCatalog.ScanQuery scan = ObjectCatalog.scanQuery(table, definition);
         Map<Long, Checksum> sums = new HashMap<>();
-        scanTable(table, scan, new RowHasher(scan.keyColumns(), (keyHash, rowHash) -> {
+        scanTable(definition, scan, new RowHasher(scan.keyColumns(), (keyHash, rowHash) -> {
             if (buckets.contains(keyHash)) {
                 sums.merge(Buckets.prefix(keyHash, bits), new Checksum(1, rowHash), Checksum::plus);
             }
@@ -185,15 +220,15 @@ final class ReadView implements ConsistentRead {
 
     @Override
     public Map<Long, RowSample> samples(DatabaseObject table, Buckets buckets) throws IOException {
-        ObjectCatalog.ScanQuery scan = catalog.scanQuery(table);
+        Definition definition = catalog.read(table);
+        ObjectCatalog.ScanQuery scan = ObjectCatalog.scanQuery(table, definition);
         RowSampler sampler = new RowSampler(scan, buckets);
-        scanTable(table, scan, sampler);
+        scanTable(definition, scan, sampler);
         return sampler.samples();
     }
 
-    private void scanTable(DatabaseObject table, ObjectCatalog.ScanQuery scan, RowSink sink) throws IOException {
-        BulkConnection connection =
-                catalog.storageEngine(table).equals("innodb") ? innodbConnection : auxiliaryConnection;
+    private void scanTable(Definition table, ObjectCatalog.ScanQuery scan, RowSink sink) throws IOException {
+        BulkConnection connection = table.storageEngine().equals("innodb") ? innodbConnection : auxiliaryConnection;
         innodbConnection.execute("SAVEPOINT before_table");
         setActiveScan(new ActiveScan(queryValue(connection, "SELECT CONNECTION_ID()"), System.nanoTime()));
         try {

@@ -1,5 +1,8 @@
 package io.shareddb.engine.mysql.sql;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /** Quotes literals and identifiers in SQL text, for sessions without {@code NO_BACKSLASH_ESCAPES}. */
 public final class Quoting {
     /** An index hint that makes a query fail if a view, which can run stored code, has replaced its table. */
@@ -15,6 +18,11 @@ public final class Quoting {
 
     public static String string(String text) {
         return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
+    /** Returns the literals for a list after {@code IN}. */
+    public static String strings(List<String> texts) {
+        return texts.stream().map(Quoting::string).collect(Collectors.joining(","));
     }
 
     public static String identifier(String name) {

@@ -7,6 +7,8 @@ import io.shareddb.engine.check.DatabaseObject;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,12 +23,50 @@ class ObjectCatalogIT {
             reader.execute("CREATE PROCEDURE é.pÉ表() DO 1");
             reader.execute("GRANT EXECUTE ON PROCEDURE é.pÉ表 TO u");
             DatabaseObject account = new DatabaseObject("account", "", "u@%");
-            var granted = new ObjectCatalog(reader).describe(account).lines();
+            var granted = new ObjectCatalog(reader).read(account).description().lines();
 
             engine.execute("FLUSH PRIVILEGES");
 
             assertThat(granted).anyMatch(line -> line.contains("PROCEDURE"));
-            assertThat(new ObjectCatalog(reader).describe(account).lines()).isEqualTo(granted);
+            assertThat(new ObjectCatalog(reader).read(account).description().lines())
+                    .isEqualTo(granted);
+        }
+    }
+
+    @Test
+    void objectsHaveTheSameDefinitionsTogetherAsAlone(@TempDir Path directory) throws Exception {
+        try (TestEngine engine = TestEngine.started(directory);
+                BulkConnection reader = BulkConnection.open(engine.process().access())) {
+            engine.execute(
+                    "SET GLOBAL read_only=0",
+                    "CREATE DATABASE d",
+                    "CREATE TABLE d.t (id INT PRIMARY KEY, text TEXT, FULLTEXT (text))",
+                    "CREATE TABLE d.T (id INT, FOREIGN KEY (id) REFERENCES d.t (id) ON DELETE CASCADE)",
+                    "CREATE TABLE d.`é'?` (n INT DEFAULT 7) ENGINE=MyISAM",
+                    "CREATE TRIGGER d.g BEFORE INSERT ON d.T FOR EACH ROW SET NEW.id = 1",
+                    "CREATE USER u, U, 'a@b'@localhost",
+                    "GRANT SELECT ON d.* TO U");
+            ObjectCatalog catalog = new ObjectCatalog(reader);
+            List<DatabaseObject> tables = Stream.of("t", "T", "é'?", "missing")
+                    .map(name -> new DatabaseObject("table", "d", name))
+                    .toList();
+            List<DatabaseObject> accounts = Stream.of("u@%", "U@%", "a@b@localhost", "missing@%")
+                    .map(name -> new DatabaseObject("account", "", name))
+                    .toList();
+
+            for (List<DatabaseObject> objects : List.of(tables, accounts)) {
+                var together = catalog.read(objects);
+                assertThat(together.values()).hasSize(4).doesNotHaveDuplicates();
+                for (DatabaseObject object : objects) {
+                    var lines = together.get(object).description().lines();
+                    var alone = catalog.read(object);
+                    assertThat(lines)
+                            .containsExactlyInAnyOrderElementsOf(
+                                    alone.description().lines());
+                    assertThat(lines.isEmpty()).isEqualTo(object.name().startsWith("missing"));
+                    assertThat(together.get(object).columns()).isEqualTo(alone.columns());
+                }
+            }
         }
     }
 
@@ -37,8 +77,8 @@ class ObjectCatalogIT {
             engine.execute(
                     "SET GLOBAL read_only=0", "CREATE DATABASE d", "CREATE TABLE d.t (n INT NOT NULL) ENGINE=CSV");
             engine.execute("INSERT INTO d.t VALUES (1)");
-            String scan = new ObjectCatalog(reader)
-                    .scanQuery(new DatabaseObject("table", "d", "t"))
+            DatabaseObject table = new DatabaseObject("table", "d", "t");
+            String scan = ObjectCatalog.scanQuery(table, new ObjectCatalog(reader).read(table))
                     .sql();
             assertThat(reader.rows(scan)).hasSize(1);
 
