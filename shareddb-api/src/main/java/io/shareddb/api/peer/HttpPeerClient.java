@@ -83,6 +83,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     private final Duration silenceTimeout;
     private final Dialer dialer;
     private final PeerTransport transport;
+    private final AdaptiveTimeouts polls = new AdaptiveTimeouts(RESPONSE_TIMEOUT);
 
     /**
      * Creates a client without connecting to any node.
@@ -115,7 +116,9 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
     @Override
     public CompletionStage<PeerReport> pollReport(PeerAddress address) {
         ClassicHttpRequest request = new BasicClassicHttpRequest("GET", "/v1/node");
-        return send(address, request, Use.POLL, RESPONSE_TIMEOUT, PeerReport.class);
+        long startNanos = System.nanoTime();
+        return send(address, request, Use.POLL, polls.of(address), PeerReport.class)
+                .whenComplete((_, _) -> polls.record(address, Duration.ofNanos(System.nanoTime() - startNanos)));
     }
 
     /** Each watch has its own thread. A renewal of this node's certificates ends it, like a pooled connection. */
@@ -258,7 +261,7 @@ public final class HttpPeerClient implements PeerClient, OperationClient, Snapsh
 
     private <T> CompletionStage<T> send(
             PeerAddress address, ClassicHttpRequest request, Use use, Duration timeout, Class<T> responseType) {
-        Duration handshake = use == Use.POLL ? HandshakeTimeouts.MAX_TIMEOUT : Duration.ZERO;
+        Duration handshake = use == Use.POLL ? AdaptiveTimeouts.MAX_TIMEOUT : Duration.ZERO;
         return BlockingCalls.start(self + "-peer-request", () -> call(address, request, use, timeout))
                 // The request's own timeout applies only until the response headers arrive.
                 .orTimeout(timeout.multipliedBy(2).plus(handshake).toMillis(), TimeUnit.MILLISECONDS)

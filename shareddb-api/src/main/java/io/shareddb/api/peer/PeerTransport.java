@@ -50,7 +50,7 @@ final class PeerTransport implements AutoCloseable {
     private final Dialer dialer;
     private final Optional<NodeTls> tls;
     private final HttpRequestExecutor executor = new HttpRequestExecutor();
-    private final HandshakeTimeouts handshakes = new HandshakeTimeouts(CONNECT_TIMEOUT);
+    private final AdaptiveTimeouts handshakes = new AdaptiveTimeouts(CONNECT_TIMEOUT);
     private final Future<?> evictor;
 
     // The callers limit the connections. A limit here would make a short request wait for long ones.

@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Adapts the timeout of a TLS handshake to each peer. With a fixed timeout, a node that is short of CPU time would
+ * Adapts one kind of timeout to each peer. With a fixed timeout, a node that is short of CPU time would
  * abandon and repeat the same work forever. Thread-safe.
  */
-final class HandshakeTimeouts {
+final class AdaptiveTimeouts {
     static final Duration MAX_TIMEOUT = Duration.ofSeconds(16);
 
     private final Duration minimum;
     private final Map<PeerAddress, Duration> extended = new ConcurrentHashMap<>();
 
-    HandshakeTimeouts(Duration minimum) {
+    AdaptiveTimeouts(Duration minimum) {
         this.minimum = minimum;
     }
 
@@ -23,7 +23,7 @@ final class HandshakeTimeouts {
         return extended.getOrDefault(address, minimum);
     }
 
-    /** Gives the next handshake twice the time after which this one has succeeded or failed. */
+    /** Gives the next attempt twice the time after which this one has succeeded or failed. */
     void record(PeerAddress address, Duration elapsed) {
         Duration next = elapsed.multipliedBy(2);
         if (next.compareTo(minimum) <= 0) {
