@@ -2,6 +2,8 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.PointInTimeInstances.PointInTimeInstance;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -42,11 +44,22 @@ public final class Branches {
         this.node = node;
     }
 
+    /** Refuses a dry run if no further branch is allowed. */
+    public void requireRoom() {
+        if (permits.availablePermits() == 0) {
+            throw new ProblemException(Problem.conflict(noRoom()));
+        }
+    }
+
+    private String noRoom() {
+        return node + " already has " + MAX_BRANCHES + " branches; delete one first";
+    }
+
     /** Creates a branch and returns its id. Blocks until the branch is ready. */
     public String create(RestorePoint point, Duration lifetime, BackupJob job)
             throws IOException, InterruptedException {
         if (!permits.tryAcquire()) {
-            throw new IOException(node + " already has " + MAX_BRANCHES + " branches; delete one first");
+            throw new IOException(noRoom());
         }
         PointInTimeInstance instance = null;
         try {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 
@@ -48,7 +49,7 @@ final class RequestBodyReader {
             next.handle(exchange, new byte[0]);
             return;
         }
-        reserveMemory(exchange);
+        AtomicInteger reservedBytes = reserveMemory(exchange);
         XnioExecutor.Key timer = exchange.getIoThread()
                 .executeAfter(
                         () -> IoUtils.safeClose(exchange.getConnection()), timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -57,6 +58,7 @@ final class RequestBodyReader {
         receiver.receiveFullBytes(
                 (current, body) -> {
                     timer.remove();
+                    releaseAllBut(reservedBytes, body.length); // The size of a chunked body is known only now.
                     next.handle(current, body);
                 },
                 (current, failure) -> {
@@ -75,23 +77,30 @@ final class RequestBodyReader {
         }
     }
 
-    private void reserveMemory(HttpServerExchange exchange) {
+    /** Returns the number of bytes that are reserved until the exchange is complete. */
+    private AtomicInteger reserveMemory(HttpServerExchange exchange) {
         long contentLength = exchange.getRequestContentLength();
         if (contentLength > MAX_BYTES) {
             throw new ProblemException(tooLarge());
         }
         int bytes = contentLength < 0 ? MAX_BYTES : (int) contentLength;
         if (bytes <= SMALL_BODY_BYTES) {
-            return;
+            return new AtomicInteger();
         }
         if (!memory.tryAcquire(bytes)) {
             throw new ProblemException(
                     Problem.busy("too many large requests are in progress").withRemedy("Try again in a moment."));
         }
+        AtomicInteger reservedBytes = new AtomicInteger(bytes);
         exchange.addExchangeCompleteListener((current, next) -> {
-            memory.release(bytes);
+            releaseAllBut(reservedBytes, 0);
             next.proceed();
         });
+        return reservedBytes;
+    }
+
+    private void releaseAllBut(AtomicInteger reservedBytes, int keptBytes) {
+        memory.release(Math.max(0, reservedBytes.getAndAccumulate(keptBytes, Math::min) - keptBytes));
     }
 
     private static Problem tooLarge() {

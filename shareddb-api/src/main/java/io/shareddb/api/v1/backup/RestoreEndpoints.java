@@ -162,6 +162,7 @@ public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operati
         }
         feature.requireScratchProgram();
         if (request.dryRun()) {
+            feature.branches().requireRoom();
             return Response.preview("A scratch engine will be loaded with the state of " + point.label() + ".");
         }
         Duration lifetime = Duration.ofSeconds(seconds);

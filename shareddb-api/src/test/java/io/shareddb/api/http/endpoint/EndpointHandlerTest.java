@@ -34,6 +34,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EndpointHandlerTest {
     private static final Duration BODY_TIMEOUT = Duration.ofMillis(300);
 
+    private final Semaphore running = new Semaphore(0);
+    private final CompletableFuture<Response> release = new CompletableFuture<>();
     private HttpServer server;
 
     @BeforeEach
@@ -92,8 +96,16 @@ class EndpointHandlerTest {
                 request -> Response.json(request.body().readAllBytes().length));
         Endpoint upload =
                 Endpoint.of("POST", "/v1/upload", Scope.NONE, (Endpoint.UploadHandler) count.handler()::handle);
+        Endpoint waiting = Endpoint.of("POST", "/v1/waiting", Scope.NONE, request -> {
+            running.release();
+            return release.join();
+        });
         EndpointHandler handler = new EndpointHandler(
-                List.of(count, upload, Endpoint.get("/v1/failing", Scope.NONE, EndpointHandlerTest::failAfterBytes)),
+                List.of(
+                        count,
+                        upload,
+                        waiting,
+                        Endpoint.get("/v1/failing", Scope.NONE, EndpointHandlerTest::failAfterBytes)),
                 exchange -> new Caller("", Scope.NONE, "127.0.0.1", null),
                 new SingleNode(),
                 (caller, client, endpoint, request, body, subject, problem) -> {},
@@ -104,6 +116,7 @@ class EndpointHandlerTest {
 
     @AfterEach
     void stop() {
+        release.complete(Response.json(0));
         server.close();
     }
 
@@ -174,6 +187,30 @@ class EndpointHandlerTest {
         try (HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             assertThat(client.send(request, BodyHandlers.ofString()).body()).isEqualTo("3000000");
+        }
+    }
+
+    @Test
+    void smallChunkedBodiesOfRunningRequestsLeaveRoomForOthers() throws Exception {
+        server.close();
+        start(Duration.ofMinutes(1));
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + server.address().getPort() + "/v1/waiting"))
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[2])))
+                .build();
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            try {
+                for (int i = 0; i < 12; i++) {
+                    var _ = client.sendAsync(request, BodyHandlers.discarding());
+                    assertThat(running.tryAcquire(30, TimeUnit.SECONDS))
+                            .as("request %d", i)
+                            .isTrue();
+                }
+            } finally {
+                release.complete(Response.json(0));
+            }
         }
     }
 

@@ -199,7 +199,8 @@ class StopwordCopyIT {
                 ConsistentRead read =
                         new MySqlChecksummer(engine.process(), history, new RelayGate(System::nanoTime)).connect()) {
             var _ = read.prepare();
-            return read.fingerprint(new DatabaseObject("table", "con", table), false);
+            return read.fingerprints(List.of(new DatabaseObject("table", "con", table)), _ -> false)
+                    .getFirst();
         }
     }
 }
