@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an undo does what its preview says, also if it restores only the changed columns. */
@@ -158,6 +159,38 @@ class UndoPreviewIT {
         confirm(mistake, options, preview(mistake, options));
 
         assertThat(db.column("SELECT CONCAT(a, b, c) FROM t ORDER BY id")).containsExactly("510", "005", "115");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'columns': 'all'", CHANGED_COLUMNS})
+    void keptRowSurvivesAlthoughItEqualsAnEarlierStateOfTheTransaction(String columns) throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, v INT)", "INSERT INTO t VALUES (1, 1)");
+        String mistake = commit(
+                "DELETE FROM t",
+                "INSERT INTO t VALUES (1, 0), (2, 0), (3, 0), (4, 0)",
+                "UPDATE t SET v = 7",
+                "DELETE FROM t WHERE id = 3");
+        db.execute("DELETE FROM t WHERE id = 1", "UPDATE t SET v = 0 WHERE id = 2", "INSERT INTO t VALUES (3, 7)");
+        String options = columns + ", " + KEEP;
+
+        confirm(mistake, options, preview(mistake, options));
+
+        assertThat(db.column("SELECT CONCAT(id, v) FROM t ORDER BY id")).containsExactly("20", "37");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"INSERT INTO t VALUES (9, 2) | later change", "ALTER TABLE t MODIFY u BIGINT | column types"})
+    void obstacleInATableWithTriggersIsNamed(String later, String cause) throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE)", "INSERT INTO t VALUES (1, 1), (2, 2)", TRIGGER);
+        String mistake = commit("DELETE FROM t");
+        db.execute(later);
+
+        Response refusal = undo(mistake, KEEP);
+
+        assertThat(refusal.json().path("detail").asText()).contains(cause);
+        assertThat(db.column("SELECT id FROM t WHERE id < 9")).isEmpty();
     }
 
     @Test

@@ -1,9 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
 import io.shareddb.engine.mysql.catalog.ForeignKey;
-import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.BitSet;
 import java.util.List;
@@ -20,7 +18,6 @@ final class BatchUndo {
     /** The SQL states of errors that roll back only their statement: bad data, constraints and unsupported SQL. */
     private static final Pattern REJECTED_STATEMENT = Pattern.compile("22...|23...|01000|42000");
 
-    private final Connection connection;
     private final TableUndo table;
     private final BulkRows rows;
     private final SingleUndo single;
@@ -32,8 +29,7 @@ final class BatchUndo {
     }
 
     /** Creates an instance that passes the outcome of each step to {@code outcomes}, in the order of the steps. */
-    BatchUndo(Connection connection, TableUndo table, SingleUndo single, BiConsumer<UndoStep, RowOutcome> outcomes) {
-        this.connection = connection;
+    BatchUndo(TableUndo table, SingleUndo single, BiConsumer<UndoStep, RowOutcome> outcomes) {
         this.table = table;
         this.rows = table.bulkRows();
         this.single = single;
@@ -67,7 +63,7 @@ final class BatchUndo {
             untouched.set(0, steps.size());
         }
         for (int i = 0; i < steps.size(); i++) {
-            if (!table.fitsBatch(steps.get(i).change())) {
+            if (!table.fitsBatch(steps.get(i))) {
                 untouched.clear(i);
             }
         }
@@ -93,9 +89,7 @@ final class BatchUndo {
             List<LoggedRow> logged = run.stream()
                     .map(step -> Objects.requireNonNull(step.logged()))
                     .toList();
-            Jdbc.execute(
-                    connection,
-                    LoggedRow.inverseOf(logged, run.getFirst().lossless().foreignKeyChecks()));
+            table.replay(LoggedRow.inverseOf(logged, run.getFirst().lossless().foreignKeyChecks()));
             return true;
         }
         try {

@@ -7,13 +7,10 @@ import io.shareddb.engine.sql.Undo.Conflict;
 import io.shareddb.engine.sql.Undo.RefusedException;
 import io.shareddb.engine.sql.Undo.RowWrite;
 import io.shareddb.engine.sql.Undo.ValueWrite;
-import io.shareddb.protocol.binlog.row.ColumnTypeName;
-import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowImage;
 import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.binlog.row.RowsEvent.Change;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
-import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import java.sql.Connection;
 import java.sql.DataTruncation;
@@ -22,6 +19,7 @@ import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.SQLWarning;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,10 +40,12 @@ import org.jspecify.annotations.Nullable;
  * are written with plain SQL, which needs no additional privilege.
  */
 final class TableUndo {
-    /** Engines log the hidden columns of long unique keys and of indexes on expressions. */
-    private static final Pattern HIDDEN_COLUMN = Pattern.compile("DB_ROW_HASH_\\d+|!hidden!.*");
+    private static final int MAX_KEPT_ROWS = 100_000;
+    private static final String KEPT = "a later change of the row is kept";
 
-    private static final Pattern ROUNDED_TYPE = Pattern.compile("decimal|time|datetime|float|double");
+    /** MariaDB's and MySQL's errors for a row event whose column types differ from the table's. */
+    private static final Set<Integer> OTHER_TYPES = Set.of(1105, 1677, 13146);
+
     private static final Optional<List<Difference>> UNCHANGED = Optional.of(List.of());
 
     private final Connection connection;
@@ -60,6 +59,7 @@ final class TableUndo {
     private final Function<String, RefusedException> cannotUndo;
     // The net number of rows that the plan adds (positive) or removes (negative), by row identity.
     private final Map<Bytes, Integer> plannedRowCounts = new HashMap<>();
+    private final Set<Bytes> keptRows = new HashSet<>(); // By row identity.
     private final RowBytes encoder = new RowBytes();
 
     private TableUndo(
@@ -74,7 +74,8 @@ final class TableUndo {
         this.connection = connection;
         this.table = table;
         this.visibleColumns = IntStream.range(0, table.columns().size())
-                .filter(column -> !isHidden(table.columns().get(column).name(), current))
+                .filter(column ->
+                        !UndoableTables.isHidden(table.columns().get(column).name(), current))
                 .boxed()
                 .toList();
         this.writableColumns = visibleColumns.stream()
@@ -82,10 +83,6 @@ final class TableUndo {
                         .contains(table.columns().get(column).name()))
                 .toList();
         this.rows = new TableRows(connection, table, current, writableColumns);
-    }
-
-    private static boolean isHidden(String column, CurrentTable current) {
-        return HIDDEN_COLUMN.matcher(column).matches() && !current.columns().contains(column);
     }
 
     /**
@@ -101,55 +98,9 @@ final class TableUndo {
             boolean needsBinaryJson,
             Function<String, RefusedException> cannotUndo)
             throws SQLException {
-        if (table.columns().stream().anyMatch(column -> column.name().isEmpty())) {
-            throw cannotUndo.apply("the engine's binlog contains no column names (binlog_row_metadata)");
-        }
-        List<String> loggedColumns = table.columns().stream()
-                .map(RowColumn::name)
-                .filter(column -> !isHidden(column, current))
-                .toList();
         boolean writesEvents = current.hasTriggers() || needsBinaryJson;
-        boolean sameColumns = writesEvents
-                ? loggedColumns.equals(current.columns())
-                : Set.copyOf(loggedColumns).equals(Set.copyOf(current.columns()));
-        if (current.table().isVersioned()) {
-            throw cannotUndo.apply(table.name() + " is system-versioned; read its previous rows with FOR SYSTEM_TIME");
-        }
-        if (!sameColumns || current.table().isView()) {
-            throw cannotUndo.apply(table.name() + " no longer exists, or its columns have changed");
-        }
-        if (current.generated().containsAll(loggedColumns)) {
-            throw cannotUndo.apply(table.name() + " has only generated columns");
-        }
-        if (table.columns().stream()
-                .anyMatch(column ->
-                        column.type() == ColumnType.SET && column.members().contains(""))) {
-            throw cannotUndo.apply(table.name() + " has a SET column with an empty label, whose values are ambiguous");
-        }
-        if (!current.transactional()) {
-            requireSamePrecision(table, current, cannotUndo);
-        }
+        UndoableTables.require(table, current, writesEvents, cannotUndo);
         return new TableUndo(connection, table, current, writesEvents, cannotUndo);
-    }
-
-    /**
-     * Rejects columns whose precision has changed. Engines round numbers and times without an error, and a
-     * non-transactional table would keep the rounded value.
-     */
-    private static void requireSamePrecision(
-            TableMapEvent table, CurrentTable current, Function<String, RefusedException> cannotUndo) {
-        for (RowColumn column : table.columns()) {
-            int position = current.columns().indexOf(column.name());
-            String loggedType = ColumnTypeName.of(column).split(" ", 2)[0];
-            String currentType =
-                    position < 0 ? loggedType : current.types().get(position).split(" ", 2)[0];
-            if (ROUNDED_TYPE.matcher(loggedType).lookingAt()
-                    && !loggedType.equals(currentType)
-                    && !(loggedType.matches("float|double") && currentType.startsWith(loggedType))) {
-                throw cannotUndo.apply(table.name() + " is non-transactional, and its column " + column.name()
-                        + " has changed from " + loggedType + " to " + currentType);
-            }
-        }
     }
 
     CurrentTable current() {
@@ -185,6 +136,28 @@ final class TableUndo {
         }
     }
 
+    /** Exempts the row of a skipped change from all earlier changes, whose values it may have by coincidence. */
+    void keep(Change skipped) {
+        if (table.key().isEmpty()) {
+            return;
+        }
+        Stream.ofNullable(skipped.before()).map(this::identity).forEach(keptRows::add);
+        Stream.ofNullable(skipped.after()).map(this::identity).forEach(keptRows::add);
+        if (keptRows.size() > MAX_KEPT_ROWS) {
+            throw cannotUndo.apply("later transactions changed too many rows of " + table.name()
+                    + " to keep them (expected: at most " + MAX_KEPT_ROWS + ")");
+        }
+    }
+
+    /** Prepares another pass over the changes. */
+    void forgetKeptRows() {
+        keptRows.clear();
+    }
+
+    private boolean isKept(List<@Nullable Object> row) {
+        return !keptRows.isEmpty() && keptRows.contains(identity(row));
+    }
+
     List<Integer> writableColumns() {
         return writableColumns;
     }
@@ -202,10 +175,12 @@ final class TableUndo {
     }
 
     /** Returns whether a change can be undone together with others, provided that its row has not changed since. */
-    boolean fitsBatch(Change change) {
-        List<@Nullable Object> before = change.before();
-        List<@Nullable Object> after = change.after();
-        if ((before != null && rows.isAmbiguous(before)) || (after != null && rows.isAmbiguous(after))) {
+    boolean fitsBatch(UndoStep step) {
+        List<@Nullable Object> before = step.change().before();
+        List<@Nullable Object> after = step.change().after();
+        if (isKept(step.targetRow())
+                || (before != null && rows.isAmbiguous(before))
+                || (after != null && rows.isAmbiguous(after))) {
             return false;
         }
         return before == null
@@ -353,6 +328,9 @@ final class TableUndo {
             throws SQLException {
         List<@Nullable Object> before = step.change().before();
         List<@Nullable Object> after = step.change().after();
+        if (currentRow.isEmpty() && after == null && isKept(step.targetRow())) {
+            return RowOutcome.skipped(List.of(conflict(step.targetRow(), KEPT)));
+        }
         if (currentRow.isEmpty()) {
             List<Conflict> conflicts = after == null ? List.of() : List.of(conflict(after, "the row no longer exists"));
             // Without a key, a deleted row cannot be distinguished from a changed one.
@@ -376,6 +354,9 @@ final class TableUndo {
             }
         }
         conflicts.addAll(dependents);
+        if (conflicts.isEmpty() && isKept(targetRow)) {
+            conflicts.add(conflict(targetRow, KEPT));
+        }
         if (!conflicts.isEmpty() && !force) {
             return RowOutcome.skipped(conflicts);
         }
@@ -442,10 +423,6 @@ final class TableUndo {
                 difference.current());
     }
 
-    /**
-     * Undoes a change with a {@code BINLOG} statement. An error aborts the entire undo, because the engine may have
-     * rolled back the transaction.
-     */
     private void replay(LoggedRow row, boolean rowExists, List<Integer> preserved, boolean foreignKeyChecks)
             throws SQLException {
         RowImage from = row.after() == null ? row.before() : row.after();
@@ -453,7 +430,26 @@ final class TableUndo {
         if (to != null && !preserved.isEmpty()) {
             to = to.without(preserved, table);
         }
-        Jdbc.execute(connection, row.statement(rowExists ? from : null, to, foreignKeyChecks));
+        replay(row.statement(rowExists ? from : null, to, foreignKeyChecks));
+    }
+
+    /**
+     * Executes a {@code BINLOG} statement. An error aborts the entire undo, because the engine may have rolled back the
+     * transaction.
+     */
+    void replay(String statement) throws SQLException {
+        try {
+            Jdbc.execute(connection, statement);
+        } catch (SQLIntegrityConstraintViolationException e) {
+            throw cannotUndo.apply("a previous row of " + table.name() + " conflicts with a later change, and cannot be"
+                    + " skipped in a table with triggers or typed JSON values: " + e.getMessage());
+        } catch (SQLException e) {
+            if (!OTHER_TYPES.contains(e.getErrorCode())) {
+                throw e;
+            }
+            throw cannotUndo.apply("the engine rejects the previous rows of " + table.name() + ", which has triggers or"
+                    + " typed JSON values and therefore needs its previous column types: " + e.getMessage());
+        }
     }
 
     /**

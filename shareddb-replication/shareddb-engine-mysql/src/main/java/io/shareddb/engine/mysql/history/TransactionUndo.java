@@ -115,8 +115,7 @@ public final class TransactionUndo {
     }
 
     private void requireConfirmed(UndoReport report) {
-        if (options.fingerprint().isPresent()
-                && !(report.mayProceed() && options.fingerprint().get().equals(report.fingerprint()))) {
+        if (options.fingerprint().isPresent() && !options.fingerprint().get().equals(report.fingerprint())) {
             throw new Undo.OutdatedPreviewException();
         }
     }
@@ -242,6 +241,7 @@ public final class TransactionUndo {
     private UndoReport undoAll() throws SQLException {
         UndoReport report = new UndoReport(transaction.seq(), options.onConflict());
         boolean reversible = canRollBack();
+        tables.values().forEach(TableUndo::forgetKeptRows);
         UndoBatches batches = new UndoBatches((table, steps) -> undoBatch(report, table, steps));
         try {
             forEachStep(step -> {
@@ -266,16 +266,12 @@ public final class TransactionUndo {
             foreignKeyChecks = !foreignKeyChecks;
             executeSql("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
         }
-        new BatchUndo(
-                        session.connection(),
-                        table,
-                        step -> table.undo(step, () -> scopeOf(step), overwrites()),
-                        (step, outcome) -> {
-                            recordOutcome(report, step, outcome);
-                            if (outcome.write() != null && !table.current().transactional()) {
-                                irreversibleRows++;
-                            }
-                        })
+        new BatchUndo(table, step -> table.undo(step, () -> scopeOf(step), overwrites()), (step, outcome) -> {
+                    recordOutcome(report, step, outcome);
+                    if (outcome.write() != null && !table.current().transactional()) {
+                        irreversibleRows++;
+                    }
+                })
                 .undo(steps);
     }
 
@@ -292,6 +288,9 @@ public final class TransactionUndo {
             table.wholeRowsReason()
                     .ifPresent(reason -> report.addWarning("The undo compares and writes whole rows of "
                             + change.table().name() + ", because " + reason + "."));
+        }
+        if (options.onConflict() == OnConflict.KEEP && !outcome.conflicts().isEmpty()) {
+            table.keep(change.change());
         }
         report.add(step.position(), outcome);
     }
