@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests common account administration on a cluster. Each test restores the root account if it changes that account. */
 // Exclusive, because root is dropped and recreated.
@@ -275,8 +276,9 @@ class ClusterAccountsIT {
         }
     }
 
-    @Test
-    void newTablesTakeTheAlteredCharacterSetOfTheirDatabase() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"DEFAULT", "2"})
+    void newTablesTakeTheAlteredCharacterSetOfTheirDatabase(String maxJoinSize) throws Exception {
         int port = cluster.leader().clientPort();
         execute(port, ROOT, "CREATE DATABASE legacy CHARACTER SET latin1");
         try (Connection old = TestProxy.connectTo(port, "legacy", ADMIN, "")) {
@@ -288,6 +290,7 @@ class ClusterAccountsIT {
                     Statement statement = old.createStatement()) {
                 assertThat(ProxyEngine.queryValue(fresh, "SELECT @@character_set_database"))
                         .isEqualTo("utf8mb4");
+                statement.execute("SET max_join_size = " + maxJoinSize);
                 statement.execute("CREATE TABLE words (word VARCHAR(9) PRIMARY KEY)");
                 statement.execute("INSERT INTO words VALUES ('日本')");
             }

@@ -22,6 +22,7 @@ final class DatabaseRefresh {
     private static final String IS_OUTDATED = "SELECT CAST(COUNT(*) AS BINARY) FROM information_schema.schemata"
             + " WHERE schema_name = DATABASE() AND default_collation_name <> @@collation_database LIMIT 1";
     private static final String OTHER_DATABASE = "information_schema";
+    private static final int TOO_BIG_SELECT = 1104; // The session's max_join_size also limits the query.
 
     private DatabaseRefresh() {}
 
@@ -33,7 +34,10 @@ final class DatabaseRefresh {
         }
         writer.diagnostics().clear();
         return new Pending(InternalQuery.run(writer, IS_OUTDATED).thenCompose(outdated -> {
-            if (outdated.value().filter(count -> !count.equals("0")).isEmpty()) {
+            boolean unknown = outdated.error()
+                    .filter(error -> error.number() == TOO_BIG_SELECT)
+                    .isPresent();
+            if (!unknown && outdated.value().filter(count -> !count.equals("0")).isEmpty()) {
                 return completed(onChecked(writer, seq, outdated));
             }
             return InternalQuery.use(writer, OTHER_DATABASE).thenApply(left -> onChecked(writer, seq, left));
