@@ -25,6 +25,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -295,8 +296,6 @@ class ImportIT {
                     .contains("subject alternative name");
             assertThat(awaitExit(start("start", source, node, "--target-ca", authority), 1))
                     .contains("certification path");
-            assertThat(awaitExit(start("start", source, node), 1)).contains("partial_revokes is 'ON'");
-            node.execute("SET GLOBAL partial_revokes=ON");
 
             AtomicBoolean stopped = new AtomicBoolean();
             List<FutureTask<Long>> writers = Stream.generate(() -> new FutureTask<>(() -> insertUntil(stopped, source)))
@@ -304,7 +303,9 @@ class ImportIT {
                     .toList();
             writers.forEach(writer -> new Thread(writer).start());
             String trust = "--target-ca=" + saveCertificate(node);
-            awaitOutput(start("start", source, node, trust), "The copy is complete");
+            Path copying = start("start", source, node, trust);
+            awaitOutput(copying, "The copy is complete");
+            assertThat(read(copying)).contains("now has the source's partial_revokes='ON'");
             Path finishing = start("finish", source, node, trust);
             awaitOutput(finishing, "Stop the application");
             stopped.set(true);
@@ -447,9 +448,11 @@ class ImportIT {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", node.adminPort())) {
-            return Files.write(
+            String encoded = Base64.getMimeEncoder()
+                    .encodeToString(socket.getSession().getPeerCertificates()[0].getEncoded());
+            return Files.writeString(
                     directory.resolve("node.crt"),
-                    socket.getSession().getPeerCertificates()[0].getEncoded());
+                    "-----BEGIN CERTIFICATE-----\n" + encoded + "\n-----END CERTIFICATE-----\n");
         }
     }
 
