@@ -212,6 +212,19 @@ class PeerTransportTest {
         }
     }
 
+    @Test
+    @Tag(Tags.SLOW)
+    void pollAfterATimeoutOutlastsAnOrdinaryRequest() {
+        try (HttpPeerClient client = new HttpPeerClient(SELF, Optional.empty())) {
+            assertThat(client.pollReport(address)).failsWithin(LONG);
+
+            var poll = client.pollReport(address);
+
+            assertThat(client.fetchReport(address)).failsWithin(LONG);
+            assertThat(poll).isNotDone();
+        }
+    }
+
     /** A recovery waits for a peer that refuses this node, but not for one that is unreachable. */
     @Test
     void writeThatFailsBecauseThePeerRejectsTheCertificateIsAFailureOfTls() throws IOException {

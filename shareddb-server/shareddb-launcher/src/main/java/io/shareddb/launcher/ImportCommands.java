@@ -10,6 +10,7 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -103,8 +104,7 @@ final class ImportCommands {
                         .orElseThrow());
                 return ExitCodes.OK;
             } catch (EngineException | IOException e) {
-                throw new CommandException(
-                        ExitCodes.FAILED, e instanceof IOException ? e.toString() : String.valueOf(e.getMessage()));
+                throw new CommandException(ExitCodes.FAILED, FailureText.of(e));
             }
         }
 
