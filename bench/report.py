@@ -4,7 +4,6 @@
 Each benchmark does this after a run with --publish. Run this program after you have edited or merged a data file.
 """
 import fcntl
-import textwrap
 from statistics import geometric_mean, median
 
 import results
@@ -49,6 +48,7 @@ SYSTEMS = {("mysql", "Semi-sync"): "Semi-synchronous MariaDB",
 SUMMARY_PEERS = {"mysql": ("Galera", "Galera"), "postgresql": ("Patroni", "Patroni"),
                  "mongodb": ("Replica set", "A replica set")}
 WITHOUT_FAILOVER = ("Semi-sync", ONE_SERVER)
+OPERATION_SCALES, INTERFACES = (1, 10), ("SQL", "API", "CLI")
 OUTAGE_SECONDS = 60
 OUTAGE_SYSTEMS = {"MariaDB": "mysql", "MySQL": "mysql", "PostgreSQL": "postgresql", "MongoDB": "mongodb"}
 OUTAGE_PEERS = {"Galera": "mysql", "Patroni": "postgresql"}
@@ -104,17 +104,15 @@ def print_figures(figures):
 
 
 class Cells:
-    """Formats the published figures for one table, and remembers the ones that it has used."""
+    """Formats the published figures for one table."""
 
     def __init__(self):
         self._files = {name: results.read(name)
-                       for name in (THROUGHPUT, FAILOVER, OUTAGES, CURRENT_READS, PAGE_TIME, ROUND_TRIPS)}
-        self._used = []
+                       for name in (THROUGHPUT, FAILOVER, OUTAGES, CURRENT_READS, PAGE_TIME, ROUND_TRIPS,
+                                    results.OPERATIONS)}
 
     def _find(self, name, *key):
-        if figure := self._files[name].get(key):
-            self._used.append(figure)
-        return figure
+        return self._files[name].get(key)
 
     def median(self, name, *key, show=_rounded, unit=""):
         figure = self._find(name, *key)
@@ -159,17 +157,6 @@ class Cells:
         """Returns the write throughput of the leader on the local disk, as a ratio to any peer's."""
         theirs = 1 if peer == REFERENCES[family] else self._write_means(family, LOCAL, peer).median
         return f"{self._write_means(family, LOCAL, LEADER).median / theirs:.2f}"
-
-    def caption(self):
-        """Names the commits of the used figures, and their disks if those have different commits."""
-        commits = {title: ", ".join(sorted({f"`{figure.commit}`" for figure in self._used if figure.disk == disk}))
-                   for disk, title in DISKS.items()}
-        commits = {title: names for title, names in commits.items() if names}
-        if len(set(commits.values())) > 1:
-            text = " and ".join(f"{names} on the {title}" for title, names in commits.items())
-        else:
-            text = next(iter(commits.values()), "")
-        return f"\n{textwrap.fill(f'Measured at {text}.', 120)}\n" if text else ""
 
 
 def _systems(cells):
@@ -235,23 +222,41 @@ def _round_trips(cells):
                    for operation in OPERATIONS])
 
 
-def _fill(page, tables, captions=True):
+def _operations(cells):
+    def cell(name, scale, target, metric, unit):
+        return cells.median(results.OPERATIONS, "mysql", LOCAL, f"{name}:{scale}", target, metric, unit=unit)
+
+    targets = {}
+    for _, _, case, target, _ in results.read(results.OPERATIONS):
+        targets.setdefault(case.rpartition(":")[0], set()).add(target)
+    rows = []
+    for name, measured in targets.items():
+        baseline = min(measured.difference(INTERFACES))
+        rows += [[f"{name}, {interface}",
+                  *(f"{cell(name, scale, interface, 'seconds', ' s')}, {cell(name, scale, interface, 'peak_mb', ' MB')}"
+                    for scale in OPERATION_SCALES),
+                  baseline, *(cell(name, scale, interface, RATIO, "") for scale in OPERATION_SCALES)]
+                 for interface in INTERFACES if interface in measured]
+    return _table(["Operation, interface", "Usual size", "Ten times", "Baseline", "Ratio, usual", "Ratio, ten times"],
+                  rows)
+
+
+def _fill(page, tables):
     """Writes each table between the comments <!-- NAME --> and <!-- end -->."""
     content = page.read_text()
     for name, generate in tables.items():
-        marker, cells = f"<!-- {name} -->", Cells()
+        marker = f"<!-- {name} -->"
         start = content.index(marker) + len(marker)
         end = content.index("<!-- end -->", start)
-        table = generate(cells)
-        content = f"{content[:start]}\n\n{table}{cells.caption() if captions else ''}\n{content[end:]}"
+        content = f"{content[:start]}\n\n{generate(Cells())}\n{content[end:]}"
     page.write_text(content)
 
 
 def write_pages():
     _fill(BENCH / "README.md", {"systems": _systems, "outages": _outages, "throughput": _throughput,
                                 "current reads": _current_reads, "page time": _page_time,
-                                "round trips": _round_trips})
-    _fill(CHECKOUT / "README.md", {"benchmark": _summary}, captions=False)
+                                "round trips": _round_trips, "operations": _operations})
+    _fill(CHECKOUT / "README.md", {"benchmark": _summary})
 
 
 def publish(name, figures):

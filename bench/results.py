@@ -7,7 +7,7 @@ from statistics import median
 from harness import BENCH
 
 THROUGHPUT, FAILOVER, PAGE_TIME, ROUND_TRIPS = "throughput", "failover", "page-time", "round-trips"
-OUTAGES, CURRENT_READS = "outages", "current-reads"
+OUTAGES, CURRENT_READS, OPERATIONS = "outages", "current-reads", "operations"
 RATIO = "ratio"  # the metric that compares a target with its reference within each round
 
 
