@@ -58,7 +58,17 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
 
     /** Estimates the memory that both rows use. */
     long heapBytes() {
-        return TransactionDecoder.heapBytes(change.before()) + TransactionDecoder.heapBytes(change.after());
+        return heapBytes(change.before()) + heapBytes(change.after());
+    }
+
+    private static long heapBytes(@Nullable List<@Nullable Object> row) {
+        long bytes = TransactionDecoder.heapBytes(row);
+        if (row != null) {
+            for (Object value : row) {
+                bytes += value instanceof Text text ? text.bytes().length() : 0;
+            }
+        }
+        return bytes;
     }
 
     private static TableMapEvent rawTable(TableMapEvent table) {

@@ -14,12 +14,11 @@ import org.jspecify.annotations.Nullable;
  * they are equal. Not thread-safe.
  */
 final class RowBytes {
-    private enum Tag {
-        NULL,
-        ABSENT,
-        NUMBER,
-        STRING
-    }
+    // Each value starts with one of these tags.
+    private static final int NULL = 0;
+    private static final int ABSENT = 1;
+    private static final int NUMBER = 2;
+    private static final int STRING = 3;
 
     private final ByteBuf encoded = Unpooled.buffer();
 
@@ -34,7 +33,7 @@ final class RowBytes {
                 case Double number -> addFloatingPoint(number);
                 case BigDecimal number -> addNumber(utf8(number.toPlainString()));
                 case Number number -> addNumber(utf8(number.toString()));
-                case Object value when RowValue.ABSENT.equals(value) -> encoded.writeByte(Tag.ABSENT.ordinal());
+                case Object value when RowValue.ABSENT.equals(value) -> encoded.writeByte(ABSENT);
                 case Object value -> addString(utf8(value.toString()));
             }
         }
@@ -42,12 +41,12 @@ final class RowBytes {
     }
 
     void addString(byte @Nullable [] value) {
-        add(Tag.STRING, value);
+        add(STRING, value);
     }
 
     /** Adds an integer or a decimal in its text form. */
     void addNumber(byte @Nullable [] digits) {
-        add(Tag.NUMBER, digits);
+        add(NUMBER, digits);
     }
 
     void addFloatingPoint(@Nullable Double value) {
@@ -61,11 +60,11 @@ final class RowBytes {
         return row;
     }
 
-    private void add(Tag tag, byte @Nullable [] value) {
+    private void add(int tag, byte @Nullable [] value) {
         if (value == null) {
-            encoded.writeByte(Tag.NULL.ordinal());
+            encoded.writeByte(NULL);
         } else {
-            encoded.writeByte(tag.ordinal()).writeInt(value.length).writeBytes(value);
+            encoded.writeByte(tag).writeInt(value.length).writeBytes(value);
         }
     }
 

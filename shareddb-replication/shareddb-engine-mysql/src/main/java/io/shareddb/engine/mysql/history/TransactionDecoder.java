@@ -81,12 +81,7 @@ public final class TransactionDecoder {
         }
         long bytes = OBJECT_OVERHEAD_BYTES * (2L + row.size());
         for (Object value : row) {
-            bytes += switch (value) {
-                case Bytes binary -> binary.length();
-                case String text -> text.length();
-                case LosslessRowChange.Text text -> text.bytes().length();
-                case null, default -> 0;
-            };
+            bytes += value instanceof Bytes binary ? binary.length() : value instanceof String text ? text.length() : 0;
         }
         return bytes;
     }
