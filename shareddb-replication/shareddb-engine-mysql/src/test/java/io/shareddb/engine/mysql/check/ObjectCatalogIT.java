@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,13 +59,14 @@ class ObjectCatalogIT {
                 var together = catalog.read(objects);
                 assertThat(together.values()).hasSize(4).doesNotHaveDuplicates();
                 for (DatabaseObject object : objects) {
-                    var lines = together.get(object).description().lines();
+                    var definition = Objects.requireNonNull(together.get(object));
+                    var lines = definition.description().lines();
                     var alone = catalog.read(object);
                     assertThat(lines)
                             .containsExactlyInAnyOrderElementsOf(
                                     alone.description().lines());
                     assertThat(lines.isEmpty()).isEqualTo(object.name().startsWith("missing"));
-                    assertThat(together.get(object).columns()).isEqualTo(alone.columns());
+                    assertThat(definition.columns()).isEqualTo(alone.columns());
                 }
             }
         }
