@@ -1,6 +1,5 @@
 package io.shareddb.api.http;
 
-import io.undertow.util.Headers;
 import io.shareddb.log.tls.NodeTls;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
@@ -15,6 +14,7 @@ import io.undertow.server.handlers.GracefulShutdownHandler;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import io.undertow.server.protocol.proxy.ProxyProtocolOpenListener;
 import io.undertow.util.AttachmentKey;
+import io.undertow.util.Headers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

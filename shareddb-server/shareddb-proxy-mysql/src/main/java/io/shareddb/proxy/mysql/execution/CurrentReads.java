@@ -3,9 +3,8 @@ package io.shareddb.proxy.mysql.execution;
 import static io.shareddb.proxy.mysql.execution.StepResult.NEXT;
 import static io.shareddb.proxy.mysql.execution.StepResult.RESTART;
 
-import io.shareddb.engine.mysql.sql.HintScanner;
-import java.util.List;
 import io.netty.channel.EventLoop;
+import io.shareddb.engine.mysql.sql.HintScanner;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -29,6 +28,7 @@ import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
