@@ -202,9 +202,6 @@ public abstract class ActivityPagesContract {
     @Test
     void statementsAreSortedAndFilteredBeforeTheListIsCut(Browser browser) throws Exception {
         try (Connection connection = connect(cluster.leader())) {
-            for (int i = 0; i < 210; i++) {
-                Jdbc.execute(connection, "SELECT amount AS rare" + i + " FROM stock");
-            }
             Jdbc.execute(connection, sleep(1, "long_pause"));
             Jdbc.execute(connection, sleep(0.1, "short_pause"));
         }
@@ -217,15 +214,16 @@ public abstract class ActivityPagesContract {
         }
 
         open(browser, "statements?database=" + database.name());
-        browser.awaitText("Showing the first 200 of");
+        awaitWithRareStatements(browser, browser.page().getByText("Showing the first 200 of"));
         browser.field("Sort by").selectOption("count");
         awaitFirstRow(browser, "SELECT ? AS frequent");
         browser.page().reload();
         awaitFirstRow(browser, "SELECT ? AS frequent");
         assertThat(row(browser, "AS frequent").locator("td").nth(2).innerText())
                 .isEqualTo(String.valueOf(20 * cluster.nodes().size()));
+        awaitWithRareStatements(browser, browser.button("Show more"));
         browser.button("Show more").click();
-        browser.page().locator("tbody tr").nth(210).waitFor();
+        awaitWithRareStatements(browser, browser.page().locator("tbody tr").nth(210));
 
         browser.page().getByRole(AriaRole.TAB).getByText("Slow").click();
         browser.field("Text").fill("_pause");
@@ -234,6 +232,20 @@ public abstract class ActivityPagesContract {
         awaitFirstRow(browser, "AS long_pause");
         browser.field("Account").fill("no_such_account");
         browser.awaitText("No statement matches the filters");
+    }
+
+    /** Repeats 210 statements until the page shows {@code expected}, because a node drops them every five minutes. */
+    private void awaitWithRareStatements(Browser browser, Locator expected) {
+        Poll.until("the page shows " + expected, TIMEOUT, () -> {
+            try (Connection connection = connect(cluster.leader())) {
+                for (int i = 0; i < 210; i++) {
+                    Jdbc.execute(connection, "SELECT amount AS rare" + i + " FROM stock");
+                }
+            }
+            browser.page().reload();
+            browser.page().locator("tbody tr").first().waitFor();
+            return expected.isVisible();
+        });
     }
 
     @Test
