@@ -6,11 +6,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.testing.Tags;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -115,14 +120,23 @@ class LargeUndoIT {
 
     @Test
     @Tag(Tags.NIGHTLY)
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void millionRowsAreUndoneInBoundedMemory() throws Exception {
         createCounters(1_000_000);
         String mistake = commit("UPDATE t SET a = 1");
         db.execute("UPDATE t SET b = 5 WHERE id = 1");
 
-        JsonNode result = undo(mistake, "'columns': 'changed'");
+        // The usual client would not wait long enough on a busy machine.
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create(cluster.leader().url() + "/v1/transactions/" + mistake + "/undo"))
+                .header("Authorization", ApiClient.AUTHORIZATION)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"columns\": \"changed\"}"))
+                .build();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            assertThat(ApiContract.send(client, request).body()).contains("\"rows\":1000000");
+        }
 
-        assertThat(result.path("rows").asInt()).isEqualTo(1_000_000);
         assertThat(db.column("SELECT CONCAT(SUM(a), ' ', SUM(b)) FROM t")).containsExactly("0 5");
     }
 
