@@ -358,7 +358,7 @@ public final class EndpointHandler implements HttpHandler {
     private static void send(HttpServerExchange exchange, Response response) throws Exception {
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
         if (response instanceof Response.Detached detached) {
-            exchange.dispatch(detached.handler());
+            exchange.dispatch(new ErrorHandler(detached.handler()));
         } else if (response instanceof Response.Streamed streamed) {
             setStatusAndHeaders(
                     exchange,

@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.testing.ExpectedLog;
@@ -29,6 +30,20 @@ class OperationRegistryTest {
         });
 
         assertThat(operation.phase()).isEqualTo("the engine has stopped");
+    }
+
+    @Test
+    void seventeenthOperationIsRefused() {
+        var request = new OperationRegistry.OperationRequest("test", "Test", null, "root", Optional.empty(), null);
+        CompletableFuture<Object> outcome = new CompletableFuture<>();
+        try (OperationRegistry registry = new OperationRegistry("node1", Clock.systemUTC())) {
+            for (int i = 0; i < 16; i++) {
+                registry.start(request, progress -> outcome.get());
+            }
+
+            assertThatThrownBy(() -> registry.start(request, progress -> outcome.get()))
+                    .hasMessageContaining("16 operations");
+        }
     }
 
     private static Operation run(OperationRegistry.Task task) throws Exception {

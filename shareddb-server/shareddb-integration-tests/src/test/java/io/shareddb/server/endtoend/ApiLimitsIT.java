@@ -5,8 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.server.endtoend.ApiClient.Response;
 import io.shareddb.testing.Tags;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the documented limits of the API, on operators with a heap of only 96 MB. */
 @OnFeatureCluster
 class ApiLimitsIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private final TestCluster cluster;
     private final BackupClient client;
 
@@ -72,6 +83,83 @@ class ApiLimitsIT {
             assertThat(page.path("more").asBoolean()).isTrue();
             assertThat(refusal.status()).isEqualTo(400);
             assertThat(refusal.text()).contains("10000");
+        }
+    }
+
+    @Test
+    void headersHaveALimit() throws Exception {
+        try (RawRequests requests = new RawRequests(client.api())) {
+            assertThat(requests.status("GET /v1/cluster", "Cookie: a=" + "x".repeat(15_000)))
+                    .isEqualTo(200);
+            assertThat(requests.status("GET /v1/cluster", "Cookie: a=" + "x".repeat(17_000)))
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void withheldBodiesBlockOnlyOtherLargeBodies() throws Exception {
+        String large = "{'sql': 'SELECT 1" + " ".repeat(5_000) + "'}";
+        try (RawRequests requests = new RawRequests(client.api())) {
+            for (int i = 0; i < 8; i++) {
+                requests.send("POST /v1/query", "Content-Type: application/json", "Content-Length: " + (1 << 20));
+            }
+
+            Poll.until(
+                    "a large body is refused",
+                    TIMEOUT,
+                    () -> client.api().query(large).status() == 503);
+            assertThat(client.api().query("{'sql': 'SELECT 1'}").status()).isEqualTo(200);
+        }
+        Poll.until(
+                "a large body is accepted",
+                TIMEOUT,
+                () -> client.api().query(large).status() == 200);
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void eventStreamHasALimitOfReaders() throws Exception {
+        try (RawRequests requests = new RawRequests(ApiClient.withToken(cluster.leader(), "read"))) {
+            int readers = 0;
+            int status;
+            while ((status = requests.status("GET /v1/events", "Accept: text/event-stream")) == 200) {
+                readers++;
+            }
+
+            assertThat(status).isEqualTo(503);
+            assertThat(readers).isBetween(490, 510); // Other clients count too, and the last ones subscribe late.
+            assertThat(requests.status("GET /v1/cluster")).isEqualTo(200);
+        }
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void eleventhQueryIsRefusedWhileTheStatusStillAnswers(TestDatabase database) throws Exception {
+        ApiClient api = ApiClient.withToken(cluster.leader(), "admin");
+        String query = "{'sql': 'SELECT * FROM t', 'database': '" + database.name() + "'}";
+        List<Future<Response>> waiting = new ArrayList<>();
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            try (Connection locker = cluster.leader().connect(database.name());
+                    Statement statement = locker.createStatement()) {
+                statement.execute("CREATE TABLE t (id INT PRIMARY KEY)");
+                statement.execute("LOCK TABLES t WRITE");
+                for (int i = 0; i < 10; i++) {
+                    waiting.add(threads.submit(() -> api.query(query)));
+                }
+
+                Poll.until(
+                        "a further query is refused",
+                        TIMEOUT,
+                        () -> api.query("{'sql': 'SELECT 1'}").text().contains("maximum of 10"));
+                assertThat(api.get("/v1/cluster").status()).isEqualTo(200);
+                assertThat(ApiClient.withToken(cluster.leader(), "read")
+                                .get("/v1/cluster")
+                                .status())
+                        .isEqualTo(200);
+            }
+            for (Future<Response> response : waiting) {
+                assertThat(response.get().status()).isEqualTo(200);
+            }
         }
     }
 
