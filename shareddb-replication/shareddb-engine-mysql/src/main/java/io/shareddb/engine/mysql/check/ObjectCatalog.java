@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 
 /** Lists the objects of an engine and reads their current definitions. Not thread-safe. */
 final class ObjectCatalog {
-    private static final int MAX_OBJECTS = 50_000;
+    /** The leader holds the names of all objects, and another node's list of them as JSON. */
+    private static final long MAX_OBJECTS =
+            Math.max(50_000, Runtime.getRuntime().maxMemory() / 2048);
+
     private static final String ACCOUNTS_QUERY = "SELECT CONCAT(user, '@', host) FROM mysql.user"
             + " WHERE host<>'' AND user NOT IN ('mariadb.sys','mysql.sys','mysql.session','mysql.infoschema',"
             + EngineAccess.NODE_USERS_SQL + ") AND NOT " + Content.HEALTH_CHECK_ACCOUNTS;
@@ -78,7 +81,9 @@ final class ObjectCatalog {
         }
 
         if (objects.size() > MAX_OBJECTS) {
-            throw new EngineException("too many tables and other objects (expected: up to " + MAX_OBJECTS + ")");
+            throw new EngineException(
+                    objects.size() + " tables and other objects are too many for the operator's heap (expected: up to "
+                            + MAX_OBJECTS + "); raise -Xmx");
         }
         return objects;
     }

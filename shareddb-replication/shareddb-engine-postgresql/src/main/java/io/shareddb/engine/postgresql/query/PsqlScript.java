@@ -2,13 +2,16 @@ package io.shareddb.engine.postgresql.query;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.CharBuffer;
 import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Divides a script into commands as {@code psql} does, and keeps only one of them in memory. Not thread-safe. */
 public final class PsqlScript {
-    private static final int MAX_COMMAND_CHARS = 8 << 20;
+    /** The lexer and the driver hold several copies of a command. */
+    static final int MAX_COMMAND_CHARS = Math.clamp(Runtime.getRuntime().maxMemory() / 32, 8 << 20, 256 << 20);
+
     private static final int CHUNK_CHARS = 64 << 10;
 
     /** Exceeds the tag of a dollar quote, which the lexer recognizes only if it is complete. */
@@ -139,16 +142,20 @@ public final class PsqlScript {
     private boolean fill() throws IOException {
         int kept = buffer.length - start;
         if (kept > MAX_COMMAND_CHARS) {
-            throw new IOException(
-                    "a statement or row is longer than " + (MAX_COMMAND_CHARS >> 20) + " MiB; load the file with psql");
+            throw new IOException("a statement or row is longer than " + (MAX_COMMAND_CHARS >> 20)
+                    + " MiB; raise the operator's -Xmx, or load the file with psql");
         }
-        char[] chunk = new char[CHUNK_CHARS];
-        int count = in.read(chunk);
-        if (count < 0) {
+        // The lexer scans an incomplete token again after each call, so the buffer must grow geometrically.
+        int wanted = Math.max(CHUNK_CHARS, Math.min(kept, MAX_COMMAND_CHARS + 1 - kept));
+        CharBuffer grown = CharBuffer.allocate(kept + wanted).put(buffer, start, kept);
+        int count = 0;
+        while (count >= 0 && grown.hasRemaining()) {
+            count = in.read(grown);
+        }
+        if (grown.position() == kept) {
             return false;
         }
-        buffer = Arrays.copyOfRange(buffer, start, buffer.length + count);
-        System.arraycopy(chunk, 0, buffer, kept, count);
+        buffer = grown.hasRemaining() ? Arrays.copyOf(grown.array(), grown.position()) : grown.array();
         position -= start;
         start = 0;
         return true;

@@ -48,4 +48,20 @@ class PsqlScriptTest {
         script.next(true);
         assertThatThrownBy(script::nextRow).hasMessageContaining("ends within the data");
     }
+
+    @Test
+    void statementMayReachTheLimit() throws IOException {
+        String statement = "SELECT '" + "x".repeat(PsqlScript.MAX_COMMAND_CHARS - 4096) + "';";
+        PsqlScript script = new PsqlScript(new StringReader(statement + "SELECT 2;"));
+
+        assertThat(script.next(true)).matches(command -> command.text().equals(statement), "is the long statement");
+        assertThat(script.next(true)).isEqualTo(new Command(Kind.SQL, "SELECT 2;"));
+    }
+
+    @Test
+    void unterminatedStringEndsAtTheLimit() {
+        PsqlScript script = new PsqlScript(new StringReader("SELECT '" + "x".repeat(2 * PsqlScript.MAX_COMMAND_CHARS)));
+
+        assertThatThrownBy(() -> script.next(true)).hasMessageContaining((PsqlScript.MAX_COMMAND_CHARS >> 20) + " MiB");
+    }
 }
