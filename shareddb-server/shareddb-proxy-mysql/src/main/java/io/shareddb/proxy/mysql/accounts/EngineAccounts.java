@@ -351,9 +351,12 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         AccountCache.Version version = cache.version();
         Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
         try (Connection connection = source.administration().getConnection()) {
-            trustProxy(connection, source);
+            Optional<AccountCache.KnownNames> cached = cache.namesFor(user);
+            if (cached.isEmpty()) { // The cache is emptied after a restart of the engine, and expires within seconds.
+                trustProxy(connection, source);
+            }
             source.prepare(connection);
-            AccountCache.KnownNames known = namesFor(user, connection, source, version);
+            AccountCache.KnownNames known = cached.isPresent() ? cached.get() : readNames(connection, source, version);
             List<AccountReader.Account> accounts =
                     reachable(AccountReader.find(connection, user, known.names()), source);
             if (source.await().isEmpty()) {
@@ -363,12 +366,8 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
-    private AccountCache.KnownNames namesFor(
-            String user, Connection connection, Source source, AccountCache.Version version) throws SQLException {
-        Optional<AccountCache.KnownNames> cached = cache.namesFor(user);
-        if (cached.isPresent()) {
-            return cached.get();
-        }
+    private AccountCache.KnownNames readNames(Connection connection, Source source, AccountCache.Version version)
+            throws SQLException {
         var read = new AccountCache.KnownNames(AccountReader.readNames(connection), version);
         if (source.await().isEmpty()) {
             cache.putNames(read);
