@@ -8,7 +8,7 @@ import java.time.Duration;
  */
 public enum ReadDemand {
     /** A client waits for a commit, so nothing is delayed. */
-    WAITING(Duration.ZERO, Duration.ofSeconds(1)),
+    WAITING(Duration.ZERO, Duration.ofMillis(250)),
 
     /** Clients read on the node without waiting for commits. */
     READING(Duration.ofMillis(10), Duration.ofMinutes(1));

@@ -66,4 +66,12 @@ public interface CommittedHistory {
     default CompletionStage<Long> leaderReadIndex() {
         return readIndex();
     }
+
+    /**
+     * Returns the view for the cluster's own reads, such as the check of an API token. That view never requests a lease
+     * and ignores {@link ReadDemand#READING}, because both would make later commits more expensive.
+     */
+    default CommittedHistory forInternalReads() {
+        return this;
+    }
 }

@@ -70,6 +70,7 @@ public final class LogHistory implements ReadableHistory, LogListener, AutoClose
     private long bytesSinceCheckpoint;
 
     private final List<CommitObserver> observers = new CopyOnWriteArrayList<>();
+    private final List<Runnable> commitListeners = new CopyOnWriteArrayList<>();
 
     private volatile @Nullable EntryObserver entryObserver;
     private volatile CommitPoint committed;
@@ -170,6 +171,10 @@ public final class LogHistory implements ReadableHistory, LogListener, AutoClose
     }
 
     private void notifyObservers(LoggedTransaction transaction) {
+        commitListeners.forEach(Runnable::run);
+        if (observers.isEmpty()) {
+            return;
+        }
         Fragment onlyFragment = transaction.onlyFragment();
         ByteBuffer events = onlyFragment == null ? null : onlyFragment.events(); // This call decompresses the events.
         for (CommitObserver observer : observers) {
@@ -297,6 +302,11 @@ public final class LogHistory implements ReadableHistory, LogListener, AutoClose
     /** Adds an observer. It receives every transaction only if it is added before the log starts. */
     public void addObserver(CommitObserver observer) {
         observers.add(observer);
+    }
+
+    /** Runs {@code listener} on the log's thread for each transaction. Unlike an observer, it needs no events. */
+    public void addCommitListener(Runnable listener) {
+        commitListeners.add(listener);
     }
 
     /** Sets the observer of entries. Must be called before the log starts. */

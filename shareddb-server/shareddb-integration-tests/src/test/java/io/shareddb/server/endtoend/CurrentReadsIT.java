@@ -94,6 +94,30 @@ class CurrentReadsIT {
         cluster.leader().execute("DROP DATABASE " + DATABASE);
     }
 
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void requestsWithATokenKeepNoLease() throws SQLException {
+        TestNode follower = cluster.follower();
+        try (Connection writer = cluster.leader().connect(DATABASE);
+                Connection reader = follower.connect(DATABASE)) {
+            execute(writer, "CREATE TABLE monitored (id INT PRIMARY KEY AUTO_INCREMENT)");
+            Poll.until("the monitored follower gives up its lease", TIMEOUT.multipliedBy(3), () -> {
+                for (int commit = 0; commit < 1500; commit++) {
+                    execute(writer, "INSERT INTO monitored VALUES ()");
+                    if (commit % 250 == 0) { // A new token is not in the follower's cache.
+                        String token =
+                                ApiClient.withToken(cluster.leader(), "read").authorization();
+                        ApiClient monitor = new ApiClient(follower.adminPort(), token);
+                        assertThat(monitor.get("/v1/cluster").status()).isEqualTo(200);
+                    }
+                }
+                long unleased = StatusCounters.value(reader, "unleased_reads");
+                execute(reader, "SELECT v FROM quiet");
+                return StatusCounters.value(reader, "unleased_reads") > unleased;
+            });
+        }
+    }
+
     private static void execute(Connection connection, String... statements) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String sql : statements) {

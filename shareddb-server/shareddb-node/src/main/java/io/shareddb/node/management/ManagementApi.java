@@ -131,7 +131,7 @@ public record ManagementApi(
 
         /** Returns a stage that completes when this node's log has every commit that a client has seen. */
         CompletionStage<?> catchUp() {
-            CommittedHistory committed = view.history();
+            CommittedHistory committed = view.history().forInternalReads();
             return committed.readIndex().thenCompose(seq -> {
                 committed.expedite(ReadDemand.WAITING);
                 return committed.whenCommitted(seq);

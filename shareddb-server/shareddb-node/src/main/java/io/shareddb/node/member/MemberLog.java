@@ -50,7 +50,7 @@ final class MemberLog implements AutoCloseable {
         history = opened.register(
                 "history",
                 new LogHistory(layout.history(), node.config().engineProvider().families(), raft, listener));
-        history.addObserver((_, _) -> node.idleDetector().recordActivity());
+        history.addCommitListener(() -> node.idleDetector().recordActivity());
     }
 
     private static LogSettings settings(MemberContext node) {

@@ -79,7 +79,7 @@ public final class ProxyView implements ProxyHost {
         this.localId = localId;
         this.member = member;
         this.peers = peers;
-        this.history = new History(member, leaderSeq);
+        this.history = new History(member, leaderSeq, /* servesClients= */ true);
     }
 
     /** Passes a change of the node's role to the listeners. */
@@ -382,7 +382,8 @@ public final class ProxyView implements ProxyHost {
                 .orElse(0L);
     }
 
-    private record History(CurrentMember member, SharedRequest<Long> leaderSeq) implements CommittedHistory {
+    private record History(CurrentMember member, SharedRequest<Long> leaderSeq, boolean servesClients)
+            implements CommittedHistory {
         @Override
         public long committedSeq() {
             return member.get()
@@ -418,13 +419,15 @@ public final class ProxyView implements ProxyHost {
 
         @Override
         public void expedite(ReadDemand demand) {
-            member.get().ifPresent(joined -> joined.history().expedite(demand));
+            if (servesClients || demand == ReadDemand.WAITING) {
+                member.get().ifPresent(joined -> joined.history().expedite(demand));
+            }
         }
 
         @Override
         public OptionalLong leasedIndex() {
             Optional<ClusterMember> joined = member.get();
-            return joined.isPresent() ? joined.get().leasedIndex() : OptionalLong.empty();
+            return servesClients && joined.isPresent() ? joined.get().leasedIndex() : OptionalLong.empty();
         }
 
         @Override
@@ -454,6 +457,11 @@ public final class ProxyView implements ProxyHost {
         @Override
         public CompletionStage<Long> leaderReadIndex() {
             return member.call(ClusterMember::readBarrier);
+        }
+
+        @Override
+        public CommittedHistory forInternalReads() {
+            return new History(member, leaderSeq, /* servesClients= */ false);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.shareddb.protocol.auth.Nonce;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.handshake.LoginAttempt;
 import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.ApiLogin;
@@ -13,6 +14,7 @@ import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.PeerLogin;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
@@ -167,6 +169,16 @@ public final class Session {
 
     public Topology cluster() {
         return node.cluster();
+    }
+
+    /** Returns whether the session does the cluster's own work, such as the check of an API token. */
+    public boolean isInternal() {
+        return user().equals(Authentication.CLUSTER_USER);
+    }
+
+    /** Returns the view of the history through which this session obtains a read index and reports its demand. */
+    public CommittedHistory historyForReads() {
+        return isInternal() ? cluster().history().forInternalReads() : cluster().history();
     }
 
     public EngineCache engine() {

@@ -251,7 +251,7 @@ final class CurrentReads {
 
     private boolean hasIndex(ReadBound bound) {
         if (!bound.hasIndex()) {
-            OptionalLong leased = session.cluster().history().leasedIndex();
+            OptionalLong leased = session.historyForReads().leasedIndex();
             leased.ifPresent(bound::index);
         }
         return bound.hasIndex();
@@ -259,9 +259,10 @@ final class CurrentReads {
 
     /** Obtains the leader's last commit, and waits until this node's log has it. */
     private StepResult askLeader(Execution execution) {
-        session.metrics().increment(ProxyCounter.UNLEASED_READS);
-        return new Pending(session.cluster()
-                .history()
+        if (!session.isInternal()) {
+            session.metrics().increment(ProxyCounter.UNLEASED_READS);
+        }
+        return new Pending(session.historyForReads()
                 .readIndex()
                 .handleAsync(
                         (seq, failure) -> failure == null ? onLeaderAnswered(execution, seq) : onNoAnswer(execution),

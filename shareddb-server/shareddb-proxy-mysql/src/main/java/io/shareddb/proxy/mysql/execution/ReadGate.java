@@ -85,7 +85,7 @@ final class ReadGate {
     /** Waits until {@code reader} has the transactions that the request must see, or reroutes it to the leader. */
     StepResult awaitWrites(Backend reader, Execution execution, SessionState state) {
         if (execution.request().readsRows()) {
-            session.cluster().history().expedite(ReadDemand.READING);
+            session.historyForReads().expedite(ReadDemand.READING);
         }
         boolean eventual = consistency(execution) == Consistency.EVENTUAL;
         if (eventual && execution.minSeq() == 0) {

@@ -246,7 +246,11 @@ final class ReadGate {
 
     private Verdict checkStandby() {
         boolean strong = isStrong();
-        Verdict fetched = strong ? fetchReadIndex(node.host().history()::readIndex) : Verdict.OPEN;
+        boolean internal = session.login().user().equals(PostgresServer.METADATA_ROLE);
+        CommittedHistory history = internal
+                ? node.host().history().forInternalReads()
+                : node.host().history();
+        Verdict fetched = strong ? fetchReadIndex(history::readIndex) : Verdict.OPEN;
         if (fetched != Verdict.OPEN) {
             return fetched;
         }
@@ -254,8 +258,8 @@ final class ReadGate {
                 && node.host().readRefusalDuration().isPresent()) {
             return Verdict.STALE;
         }
-        node.host().history().expedite(ReadDemand.READING);
-        if (use != Use.LOGIN && !session.login().user().equals(PostgresServer.METADATA_ROLE)) {
+        history.expedite(ReadDemand.READING);
+        if (use != Use.LOGIN && !internal) {
             CompletableFuture<?> retained = node.feedback().retainRows();
             if (!retained.isDone()) {
                 session.pump().await(retained, STEP_TIMEOUT, done -> {});
