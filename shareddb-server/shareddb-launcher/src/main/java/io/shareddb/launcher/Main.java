@@ -16,11 +16,14 @@ import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -54,8 +57,7 @@ public final class Main {
         }
         // Unlike picocli's own writer, this one reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
-        // Reading the annotations of all commands would take a tenth of a node's start-up time.
-        System.exit(commandLine(!isServerCommand)
+        System.exit(commandLine(words.isEmpty() ? "" : words.getFirst())
                 .setOut(out)
                 .setErr(standardError())
                 .execute(arguments));
@@ -97,21 +99,18 @@ public final class Main {
     }
 
     static CommandLine commandLine() {
-        return commandLine(true);
+        return commandLine("");
     }
 
-    private static CommandLine commandLine(boolean withManagementCommands) {
-        Distribution distribution = Distribution.of(Main.class);
-        CommandLine server = new CommandLine(new ServerCommand(distribution));
-        CommandLine commandLine = new CommandLine(new SharedDbCommand())
-                .addSubcommand(new UpCommand(distribution))
-                .addSubcommand(server)
-                .addSubcommand(new VersionCommand())
-                .addSubcommand(new PrepareCommand(distribution));
-        SettingOptions.addTo(server.getCommandSpec(), /* hidden= */ false);
-        if (withManagementCommands) {
-            addManagementCommands(commandLine);
+    /** Creates only the named command if it exists, because reading the annotations of all commands doubles a start. */
+    static CommandLine commandLine(String firstWord) {
+        Map<String, Supplier<Object>> factories = commandFactories();
+        if (factories.containsKey(firstWord) && !firstWord.equals(ManagementCommands.COMPLETION)) {
+            factories.keySet().retainAll(Set.of(firstWord));
         }
+        CommandLine commandLine = new CommandLine(new SharedDbCommand());
+        factories.values().forEach(factory -> commandLine.addSubcommand(factory.get()));
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         HelpLayout.apply(commandLine);
         commandLine.setExpandAtFiles(false); // Parameter values may begin with @.
         commandLine.setParameterExceptionHandler((exception, arguments) -> reportUsageError(exception));
@@ -120,13 +119,26 @@ public final class Main {
         return commandLine;
     }
 
-    private static void addManagementCommands(CommandLine shareddb) {
-        CommandLine recover = new CommandLine(new RecoverCommand());
-        SettingOptions.addTo(recover.getCommandSpec(), /* hidden= */ true);
-        ManagementCommands.addTo(shareddb, recover);
-        shareddb.addSubcommand(
-                CommandGroup.of("account", "Reset the password of a database account.", new ResetPasswordCommand()));
-        shareddb.addSubcommand(ImportCommands.group());
+    private static Map<String, Supplier<Object>> commandFactories() {
+        Distribution distribution = Distribution.of(Main.class);
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("up", () -> new UpCommand(distribution));
+        commands.put("server", () -> withSettings(new ServerCommand(distribution), /* hidden= */ false));
+        commands.put("version", VersionCommand::new);
+        commands.put("prepare", () -> new PrepareCommand(distribution));
+        commands.putAll(ManagementCommands.factories(() -> withSettings(new RecoverCommand(), /* hidden= */ true)));
+        commands.put(
+                "account",
+                () -> CommandGroup.of(
+                        "account", "Reset the password of a database account.", new ResetPasswordCommand()));
+        commands.put("import", ImportCommands::group);
+        return commands;
+    }
+
+    private static CommandLine withSettings(Object command, boolean hidden) {
+        CommandLine commandLine = new CommandLine(command);
+        SettingOptions.addTo(commandLine.getCommandSpec(), hidden);
+        return commandLine;
     }
 
     private static int reportUsageError(ParameterException exception) {

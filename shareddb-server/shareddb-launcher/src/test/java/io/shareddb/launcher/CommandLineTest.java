@@ -47,6 +47,19 @@ class CommandLineTest {
     }
 
     @Test
+    void commandThatIsCreatedAloneHasItsUsualHelp() {
+        Main.commandLine().getSubcommands().forEach((name, command) -> {
+            var created = Main.commandLine(name).getSubcommands();
+
+            assertThat(created.size() == 1).as(name).isEqualTo(!name.equals("completion"));
+            assertThat(created)
+                    .extractingByKey(name)
+                    .extracting(CommandLine::getUsageMessage)
+                    .isEqualTo(command.getUsageMessage());
+        });
+    }
+
+    @Test
     void topLevelHelpListsEveryCommandInASection() {
         CommandLine shareddb = Main.commandLine();
 
