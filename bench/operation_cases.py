@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 
 import pymysql
 from harness import CHECKOUT, HOST, PASSWORD, USER, Cluster, Engine, Node, Testbed, sql
+from web_ui import WebUi
 
 ROWS, TABLES, ACCOUNTS = 100_000, 200, 500  # the usual size
 LOGINS, LOGINS_PER_CHANGE = 1000, 50
@@ -57,6 +58,7 @@ class Systems:
         self.cluster = Cluster(testbed, checkout=checkout)
         self.plain = Engine(testbed, self.cluster.engine_binary())
         self.node: Node = self.cluster.leader()
+        self.ui = WebUi(testbed, self.node, TIMEOUT_SECONDS)
 
     def load(self, statements: str) -> None:
         for port in self.node.port, self.plain.port:
@@ -101,10 +103,18 @@ def export(systems: Systems) -> Operation:
     def with_client(port: int) -> Callable[[], None]:
         return lambda: systems.program("mariadb", port, "--quick", "--batch", f"--execute={QUERY}")
 
+    def through_ui() -> None:
+        systems.ui.open("data/sales/orders")
+        systems.ui.click("Export")
+        systems.ui.field("CSV").click()
+        systems.ui.confirm("Export")
+        systems.ui.await_download(".csv")
+
     return Operation("Export of the rows", Action("`mariadb`", with_client(systems.plain.port)), [
         Action("SQL", with_client(systems.node.port)),
         Action("API", lambda: systems.download("/v1/query", {"sql": QUERY}, "text/csv")),
-        Action("CLI", lambda: systems.cli("query", "--output=csv", QUERY))])
+        Action("CLI", lambda: systems.cli("query", "--output=csv", QUERY)),
+        Action("UI", through_ui)])
 
 
 def undo(systems: Systems) -> Operation:
@@ -118,9 +128,18 @@ def undo(systems: Systems) -> Operation:
         update()
         systems.cluster.catch_up()
 
+    def through_ui() -> None:
+        systems.ui.open(f"transactions/{mistakes[-1]}")
+        systems.ui.click("Undo …")
+        systems.ui.confirm("Preview the undo")
+        systems.ui.type_confirmation()
+        systems.ui.confirm("Undo")
+        systems.ui.await_text("The undo changed")
+
     return Operation("Undo of an `UPDATE` of all rows", Action("The `UPDATE`", update), [
         Action("API", lambda: systems.node.api(f"/v1/transactions/{mistakes[-1]}/undo", {}), make_mistake),
-        Action("CLI", lambda: systems.cli("transaction", "undo", mistakes[-1]), make_mistake)])
+        Action("CLI", lambda: systems.cli("transaction", "undo", mistakes[-1]), make_mistake),
+        Action("UI", through_ui, make_mistake)])
 
 
 def dump(systems: Systems, database: str) -> Action:
@@ -130,9 +149,18 @@ def dump(systems: Systems, database: str) -> Action:
 
 
 def back_up(systems: Systems, name: str, database: str) -> Operation:
+    def through_ui() -> None:
+        label = f"backup-{time.time_ns()}"
+        systems.ui.open("backups")
+        systems.ui.click("Create backup")
+        systems.ui.field("Name").send_keys(label)
+        systems.ui.confirm("Create backup")
+        systems.ui.await_text(f"Restore {label}")
+
     return Operation(name, dump(systems, database), [
         Action("API", lambda: systems.operation("/v1/backups", {})),
-        Action("CLI", lambda: systems.cli("backup", "create", "--wait"))])
+        Action("CLI", lambda: systems.cli("backup", "create", "--wait")),
+        Action("UI", through_ui)])
 
 
 def restore(systems: Systems, name: str, table: str) -> Operation:
@@ -146,11 +174,20 @@ def restore(systems: Systems, name: str, table: str) -> Operation:
         sql(systems.node.port, f"TRUNCATE TABLE {table}")
         systems.cluster.catch_up()
 
+    def through_ui() -> None:
+        systems.ui.open(f"backups/{backup}?only={table}")
+        systems.ui.click("Preview again")  # The page shows the outcome of the previous restore.
+        systems.ui.click("Restore …")
+        systems.ui.type_confirmation()
+        systems.ui.confirm("Restore")
+        systems.ui.await_text("The data was restored")
+
     return Operation(
         name, Action("`mariadb`", lambda: systems.program("mariadb", systems.plain.port, database, source=source)), [
             Action("API", lambda: systems.operation(f"/v1/backups/{backup}/restore", {"only": [table]}), lose_rows),
             Action("CLI", lambda: systems.cli("cluster", "restore", f"--at={backup}", f"--table={table}", "--yes",
-                                              "--wait"), lose_rows)])
+                                              "--wait"), lose_rows),
+            Action("UI", through_ui, lose_rows)])
 
 
 def self_check(systems: Systems, name: str, tables: list[str], accounts: int) -> Operation:

@@ -24,6 +24,7 @@ def measure(systems: Systems, action: Action) -> tuple[float, float]:
     start = time.monotonic()
     action.run()
     seconds = time.monotonic() - start
+    systems.ui.leave()
     systems.cluster.catch_up()
     peaks = [re.findall(r"VmHWM:\s*(\d+)", (process / "status").read_text())[0] for process in processes]
     return seconds, max(map(int, peaks)) / 1024
