@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -151,6 +152,25 @@ class PostgresApiIT {
                         .path("rows")
                         .size())
                 .isEqualTo(20);
+    }
+
+    @Test
+    void largeRowsMayFollowSmallOnes() throws Exception {
+        execute("CREATE TABLE t AS SELECT id, repeat('x', CASE WHEN id > 3 THEN 100000 ELSE 1 END) AS v"
+                + " FROM generate_series(1, 300) id; ALTER TABLE t ADD PRIMARY KEY (id)");
+        List<Integer> ids = IntStream.rangeClosed(1, 300).boxed().toList();
+
+        assertThat(ok(query("SELECT * FROM t ORDER BY id")).path("rows"))
+                .extracting(row -> row.path(0).asInt())
+                .isEqualTo(ids);
+        JsonNode limited = ok(query("SELECT * FROM t ORDER BY id", "'limit': 20"));
+        assertThat(limited.path("rows")).hasSize(20);
+        assertThat(limited.path("truncated").asBoolean()).isTrue();
+        assertThat(query("SELECT id, v, 1 / (id - 50) FROM t").text()).contains("division by zero");
+        JsonNode page = ok(api.get(table("t/rows?limit=300&maxValueBytes=200000")));
+        assertThat(page.path("rows").size()).isBetween(80, 90);
+        assertThat(page.path("more").asBoolean()).isTrue();
+        assertThat(api.get(table("t/export")).text().lines().count()).isEqualTo(301);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.shareddb.proxy.postgresql.admin;
 
-import io.shareddb.log.io.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,19 +12,19 @@ import java.util.Properties;
 import javax.net.SocketFactory;
 import org.postgresql.PGProperty;
 
-/** Creates sockets whose input passes a {@link ResponseMeter}. Public only for the JDBC driver's reflection. */
+/** Creates sockets that have {@link MeteredStreams}. Public only for the JDBC driver's reflection. */
 public final class MeteredSocketFactory extends SocketFactory {
-    private final ResponseMeter meter;
+    private final MeteredStreams streams;
 
     /** Creates a factory from the properties of a connection. */
     public MeteredSocketFactory(Properties properties) {
-        meter = (ResponseMeter) Objects.requireNonNull(properties.get(ResponseMeter.class.getName()));
+        streams = (MeteredStreams) Objects.requireNonNull(properties.get(MeteredStreams.class.getName()));
     }
 
-    /** Makes the connection with these properties use {@code meter}. */
-    static void install(Properties properties, ResponseMeter meter) {
+    /** Makes the connection with these properties use {@code streams}. */
+    static void install(Properties properties, MeteredStreams streams) {
         PGProperty.SOCKET_FACTORY.set(properties, MeteredSocketFactory.class.getName());
-        properties.putAll(Map.of(ResponseMeter.class.getName(), meter));
+        properties.putAll(Map.of(MeteredStreams.class.getName(), streams));
     }
 
     @Override
@@ -32,15 +32,12 @@ public final class MeteredSocketFactory extends SocketFactory {
         return new Socket() {
             @Override
             public InputStream getInputStream() throws IOException {
-                InputStream in = super.getInputStream();
-                return new BulkInputStream() {
-                    @Override
-                    protected int readBulk(byte[] bytes, int offset, int length) throws IOException {
-                        int count = in.read(bytes, offset, length);
-                        meter.inspect(bytes, offset, count);
-                        return count;
-                    }
-                };
+                return streams.input(super.getInputStream());
+            }
+
+            @Override
+            public OutputStream getOutputStream() throws IOException {
+                return streams.output(super.getOutputStream());
             }
         };
     }

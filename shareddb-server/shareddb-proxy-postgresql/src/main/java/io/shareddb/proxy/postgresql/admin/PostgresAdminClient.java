@@ -104,16 +104,16 @@ public final class PostgresAdminClient implements AdminClient {
             Author author)
             throws SQLException {
         return sessions.open(caller, options.timeout(), allowance -> {
-            ResponseMeter meter = new ResponseMeter(allowance);
+            MeteredStreams streams = new MeteredStreams(new ResponseMeter(allowance));
             Map<String, String> parameters = new HashMap<>(settings);
             if (author == Author.USER && server.equals(proxy)) {
                 parameters.put(ApiLogin.USER_SQL_ATTRIBUTE, "1");
             }
             Properties properties = LocalConnector.properties(account, parameters);
-            MeteredSocketFactory.install(properties, meter);
+            MeteredSocketFactory.install(properties, streams);
             PGProperty.DEFAULT_ROW_FETCH_SIZE.set(properties, 1); // The first row determines the next fetch size.
             Connection connection = server.connect(options.database(), properties, author);
-            return new Session(connection, options.write(), meter, nodeNames);
+            return new Session(connection, options.write(), streams, nodeNames);
         });
     }
 
@@ -169,7 +169,7 @@ public final class PostgresAdminClient implements AdminClient {
         sessions.close();
     }
 
-    private record Session(Connection connection, boolean writable, ResponseMeter meter, NodeNames nodeNames)
+    private record Session(Connection connection, boolean writable, MeteredStreams streams, NodeNames nodeNames)
             implements DriverSession {
         /** Makes a read-only session one read-only transaction that is never committed. */
         @Override
@@ -180,8 +180,7 @@ public final class PostgresAdminClient implements AdminClient {
 
         @Override
         public boolean next(ResultSet rows) throws SQLException {
-            rows.setFetchSize(meter.fetchSize());
-            return rows.next();
+            return streams.next(rows);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.admin;
 
+import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.proxy.admin.RowAllowance;
 import java.io.IOException;
 
@@ -8,17 +9,14 @@ import java.io.IOException;
  * with {@code ReadyForQuery}. Confined to the session's thread.
  */
 final class ResponseMeter {
-    private static final int HEADER_BYTES = 5;
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
     private static final int NOTICE_OVERHEAD_BYTES = 4096; // The driver keeps each notice as an exception.
     private static final int FETCH_BYTES = 128 << 10;
     private static final int MAX_FETCH_ROWS = 256;
 
     private final RowAllowance allowance;
-    private long header;
-    private int headerBytesRead;
-    private long remainingBodyBytes;
     private long responseBytes;
+    private boolean hasRows;
     private long noticeBytes;
     private long largestRowBytes = 1;
 
@@ -26,34 +24,30 @@ final class ResponseMeter {
         this.allowance = allowance;
     }
 
-    /** Inspects the next bytes from the server. Blocks or fails as {@link RowAllowance#admit} does. */
-    void inspect(byte[] bytes, int offset, int length) throws IOException {
-        int index = offset;
-        while (index < offset + length) {
-            if (remainingBodyBytes > 0) {
-                int skipped = (int) Math.min(remainingBodyBytes, offset + length - index);
-                index += skipped;
-                remainingBodyBytes -= skipped;
-                continue;
-            }
-            header = header << Byte.SIZE | Byte.toUnsignedLong(bytes[index++]);
-            if (++headerBytesRead == HEADER_BYTES) {
-                headerBytesRead = 0;
-                remainingBodyBytes = Integer.toUnsignedLong((int) header) - Integer.BYTES;
-                admit((byte) (header >> Integer.SIZE), remainingBodyBytes + MESSAGE_OVERHEAD_BYTES);
-            }
-        }
-    }
-
-    private void admit(byte type, long bytes) throws IOException {
+    /** Counts the next message. Blocks or fails as {@link RowAllowance#admit} does. */
+    void admit(byte type, long bodyBytes) throws IOException {
+        long bytes = bodyBytes + MESSAGE_OVERHEAD_BYTES;
         responseBytes += bytes;
         switch (type) {
-            case 'D' -> largestRowBytes = Math.max(largestRowBytes, bytes);
-            case 'N' -> noticeBytes += bytes + NOTICE_OVERHEAD_BYTES;
-            case 'Z' -> responseBytes = 0;
+            case BackendMessages.DATA_ROW -> {
+                largestRowBytes = Math.max(largestRowBytes, bytes);
+                hasRows = true;
+            }
+            case BackendMessages.NOTICE_RESPONSE -> noticeBytes += bytes + NOTICE_OVERHEAD_BYTES;
+            case BackendMessages.READY_FOR_QUERY -> endResponse();
             default -> {}
         }
         allowance.admit(responseBytes + noticeBytes);
+    }
+
+    void endResponse() {
+        responseBytes = 0;
+        hasRows = false;
+    }
+
+    /** Returns whether the next row would make the response much larger than {@link #fetchSize} has intended. */
+    boolean isTooFullFor(long rowBytes) {
+        return hasRows && responseBytes + rowBytes + MESSAGE_OVERHEAD_BYTES > 2 * FETCH_BYTES;
     }
 
     /** Returns the number of rows to fetch at once, given the size of the rows so far. */
