@@ -62,14 +62,16 @@ public record PostgresCatalog(Connection connection) {
                    regexp_replace(typoutput::text, '_?out$', '') AS base_type,
                    -- The operators of an extension's type may be outside the search path.
                    CASE WHEN typoutput::oid < 16384 THEN typcategory ELSE 'U' END AS typcategory,
-                   pg_get_expr(adbin, adrelid) AS expression, col_description(attrelid, attnum) AS comment,
+                   expression, col_description(attrelid, attnum) AS comment,
                    ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid IN (atttypid, typbasetype)
                          ORDER BY enumsortorder) AS choices,
-                   CASE WHEN attidentity <> '' OR pg_get_expr(adbin, adrelid) LIKE 'nextval(%' THEN 'auto_increment'
+                   CASE WHEN attidentity <> '' OR expression LIKE 'nextval(%' THEN 'auto_increment'
                         WHEN attgenerated = 's' THEN 'stored generated'
                         WHEN attgenerated = 'v' THEN 'virtual generated' END AS extra
             FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
             LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+            -- With a table, each call takes time for all of its columns. Only generated columns can name others.
+            CROSS JOIN pg_get_expr(adbin, CASE attgenerated WHEN '' THEN 0 ELSE adrelid END) expression
             WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
 
     /** The condition of a partial index is listed like an expression, so that the index cannot serve as a key. */
