@@ -61,7 +61,7 @@ public record MySqlScratchInstance(ScratchEngine engine, Supplier<EngineAccess> 
 
     @Override
     public void replay(HistoryRange range, TaskContext taskContext, LongConsumer progress) throws IOException {
-        Account.listAll(cluster.get().administration()).forEach(engine::addDefiner);
+        engine.addDefiners(Account.listAll(cluster.get().administration()));
         try (AdminSession live = AdminSession.open(cluster.get().administration());
                 AdminSession scratch = AdminSession.open(engine.access().administration())) {
             // A snapshot records only the variables that clients had changed, and an empty engine has none.

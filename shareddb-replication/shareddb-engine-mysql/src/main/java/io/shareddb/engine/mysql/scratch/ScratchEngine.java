@@ -34,8 +34,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,12 +134,11 @@ public final class ScratchEngine implements AutoCloseable {
         engine.start();
         execute("SET GLOBAL read_only=0");
         InvokerRoutines.resume(access().administration()); // The cluster may have been restoring a view.
-        for (Account account : Account.listAll(access().administration())) {
-            if (!account.isInternal()) {
-                execute((account.host().isEmpty() ? "DROP ROLE " : "DROP USER ") + account.quoted());
-                addDefiner(account);
-            }
-        }
+        List<Account> accounts = Account.listAll(access().administration()).stream()
+                .filter(account -> !account.isInternal())
+                .toList();
+        execute(AccountLists.drop(accounts));
+        addDefiners(accounts);
         try (AdminSession session = AdminSession.open(access().administration())) {
             EventStates.restore(access(), session);
         }
@@ -175,24 +178,26 @@ public final class ScratchEngine implements AutoCloseable {
         execute(
                 "DROP USER IF EXISTS " + account.quoted(),
                 "CREATE USER " + account.quoted() + " IDENTIFIED BY " + Quoting.string(credentials.password()));
-        grant(account, privileges);
+        grant(List.of(account), privileges);
         return credentials;
     }
 
-    /**
-     * Creates {@code account} as a locked user or a role, so that the views, triggers and routines that it defines can
-     * run.
-     */
     void addDefiner(Account account) {
-        if (!account.isInternal() && definers.add(account)) {
-            // By default the operator would get the role, and its guard would then replace the account in use.
-            String admin = " /*M! WITH ADMIN 'mariadb.sys'@localhost */";
-            execute(
-                    account.host().isEmpty()
-                            ? "CREATE ROLE IF NOT EXISTS " + account.quoted() + admin
-                            : "CREATE USER IF NOT EXISTS " + account.quoted() + " ACCOUNT LOCK");
-            grant(account, "SELECT, SHOW VIEW, EXECUTE, TRIGGER");
-            readers.add(account);
+        addDefiners(List.of(account));
+    }
+
+    /** Creates each account as a locked user or a role, so that the views, triggers and routines it defines can run. */
+    void addDefiners(List<Account> accounts) {
+        List<Account> added = new ArrayList<>();
+        for (Account account : accounts) {
+            if (!account.isInternal() && definers.add(account)) {
+                added.add(account);
+            }
+        }
+        if (!added.isEmpty()) {
+            execute(AccountLists.createLocked(added));
+            grant(added, "SELECT, SHOW VIEW, EXECUTE, TRIGGER");
+            readers.addAll(added);
         }
     }
 
@@ -223,25 +228,34 @@ public final class ScratchEngine implements AutoCloseable {
 
     /** Lets the code of all present definers change any application data, unless they are confined. */
     void trustDefiners() {
-        readers.forEach(account -> grant(account, "ALL"));
+        grant(List.copyOf(readers), "ALL");
         readers.clear();
     }
 
     /** Lets the code of all present definers use only their own databases, unless they are trusted or confined. */
     void confineDefiners(DefinerScopes scopes) {
-        List.copyOf(readers).forEach(account -> confineDefiner(account, scopes.patternsOf(account.user())));
+        confine(List.copyOf(readers), account -> scopes.patternsOf(account.user()));
     }
 
     /** Lets the code of a definer use only the databases that match the patterns given to this method. */
     void confineDefiner(Account account, Set<String> patterns) {
         addDefiner(account);
-        readers.remove(account);
-        List<String> statements = new ArrayList<>();
-        statements.add("GRANT SELECT ON `%`.* TO " + account.quoted()); // REVOKE requires an existing grant.
-        statements.add("REVOKE ALL ON `%`.* FROM " + account.quoted());
-        for (String pattern : patterns) {
-            statements.add("GRANT ALL ON " + Quoting.identifier(pattern) + ".* TO " + account.quoted());
+        confine(List.of(account), _ -> patterns);
+    }
+
+    private void confine(List<Account> accounts, Function<Account, Set<String>> patterns) {
+        Map<String, List<Account>> byPattern = new TreeMap<>();
+        for (Account account : accounts) {
+            readers.remove(account);
+            for (String pattern : patterns.apply(account)) {
+                byPattern.computeIfAbsent(pattern, _ -> new ArrayList<>()).add(account);
+            }
         }
+        // REVOKE requires an existing grant.
+        List<String> statements = new ArrayList<>(AccountLists.statements("GRANT SELECT ON `%`.* TO ", accounts));
+        statements.addAll(AccountLists.statements("REVOKE ALL ON `%`.* FROM ", accounts));
+        byPattern.forEach((pattern, grantees) -> statements.addAll(
+                AccountLists.statements("GRANT ALL ON " + Quoting.identifier(pattern) + ".* TO ", grantees)));
         executeGrants(statements);
     }
 
@@ -249,14 +263,16 @@ public final class ScratchEngine implements AutoCloseable {
      * Grants {@code privileges} on all non-system databases. A grant on a specific database overrides a grant on a
      * pattern, so a harmless grant on each system database keeps the pattern from applying there.
      */
-    private void grant(Account account, String privileges) {
-        executeGrants(List.of(
-                "GRANT " + privileges + " ON `%`.* TO " + account.quoted(),
-                "GRANT SHOW VIEW ON mysql.* TO " + account.quoted(),
-                "GRANT SHOW VIEW ON sys.* TO " + account.quoted()));
+    private void grant(List<Account> accounts, String privileges) {
+        executeGrants(Stream.of(privileges + " ON `%`.*", "SHOW VIEW ON mysql.*", "SHOW VIEW ON sys.*")
+                .flatMap(grant -> AccountLists.statements("GRANT " + grant + " TO ", accounts).stream())
+                .toList());
     }
 
     private void executeGrants(List<String> statements) {
+        if (statements.isEmpty()) {
+            return;
+        }
         try (BulkConnection session = BulkConnection.openWithExecute(access())) {
             for (String sql : statements) {
                 session.execute(sql);
@@ -268,8 +284,12 @@ public final class ScratchEngine implements AutoCloseable {
 
     /** Executes statements as the operator. */
     void execute(String... statements) {
+        execute(List.of(statements));
+    }
+
+    private void execute(List<String> statements) {
         try (AdminSession session = AdminSession.open(access().administration())) {
-            List.of(statements).forEach(session::execute);
+            statements.forEach(session::execute);
         }
     }
 
