@@ -175,6 +175,10 @@ public final class HistoryEndpoints implements EndpointGroup {
         if (table.filter(name -> !name.contains(".")).isPresent()) {
             throw new ProblemException(Problem.invalid("table", table.get(), "database.table"));
         }
+        if (table.filter(name -> name.endsWith(".*")).isPresent()) {
+            throw new ProblemException(Problem.invalid("table", table.get(), "one table, without a wildcard")
+                    .withRemedy("To find the changes of a whole database, search for its name as text."));
+        }
         if (key.isPresent() && table.isEmpty()) {
             throw new ProblemException(Problem.badRequest("the parameter key requires the parameter table"));
         }

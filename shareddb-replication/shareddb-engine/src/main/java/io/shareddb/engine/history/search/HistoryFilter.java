@@ -1,6 +1,7 @@
 package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import java.util.Locale;
 import java.util.Optional;
@@ -71,8 +72,8 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
     private boolean matchesTableAndKind(TransactionOverview transaction) {
         if (kind.filter(Kind.SCHEMA::equals).isPresent()) {
             return transaction.statements().stream()
-                    .anyMatch(statement -> table.map(name -> mentionsTable(statement.text(), name))
-                            .orElse(true));
+                    .anyMatch(statement ->
+                            table.map(name -> mentionsTable(statement, name)).orElse(true));
         }
         if (table.isEmpty() && kind.isEmpty()) {
             return true;
@@ -82,23 +83,27 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
                         .anyMatch(this::matchesKind)
                 || (kind.isEmpty()
                         && transaction.statements().stream()
-                                .anyMatch(statement -> mentionsTable(statement.text(), table.orElse(""))));
+                                .anyMatch(statement -> mentionsTable(statement, table.orElse(""))));
     }
 
     private boolean matchesKind(TableCounts table) {
         return kind.map(wanted -> wanted.occursIn(table)).orElse(true);
     }
 
-    /**
-     * Returns whether the statement contains the table name as a word. The database is ignored, because statements may
-     * omit it.
-     */
-    private static boolean mentionsTable(String statement, String table) {
-        String name = table.substring(table.indexOf('.') + 1);
-        return name.isEmpty()
-                || Pattern.compile("(?U)(?<![\\w$])" + Pattern.quote(name) + "(?![\\w$])")
-                        .matcher(statement)
-                        .find();
+    /** Returns whether the statement contains the table's name as a word, with its database or in that database. */
+    private static boolean mentionsTable(LoggedStatement statement, String table) {
+        int dot = table.indexOf('.');
+        String name = table.substring(dot + 1);
+        if (name.isEmpty() || !statement.text().contains(name)) {
+            return name.isEmpty();
+        }
+        String database = table.substring(0, Math.max(0, dot));
+        String qualified = Pattern.quote(database) + "[`\"]?\\s*\\.\\s*[`\"]?";
+        String unqualified = "|(?<!\\.\\s{0,8}[`\"]?)";
+        String start = qualified + (statement.database().equals(database) ? unqualified : "");
+        return Pattern.compile("(?U)(?<![\\w$])(?:" + start + ")" + Pattern.quote(name) + "(?![\\w$])")
+                .matcher(statement.text())
+                .find();
     }
 
     private static boolean containsText(TransactionOverview transaction, String substring) {
