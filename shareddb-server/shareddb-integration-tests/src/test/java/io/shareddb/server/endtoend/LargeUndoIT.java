@@ -119,6 +119,19 @@ class LargeUndoIT {
     }
 
     @Test
+    @Tag(Tags.BOTH_PRODUCTS)
+    void rowThatReferencesItselfConflictsOnlyWithOtherRows() throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, root INT, FOREIGN KEY (root) REFERENCES t (id) ON DELETE CASCADE)");
+        String mistake = commit("INSERT INTO t VALUES (1, 1), (2, 2)");
+        db.execute("INSERT INTO t VALUES (3, 2)");
+
+        undo(mistake, "'onConflict': 'keep'");
+
+        assertThat(db.column("SELECT id FROM t ORDER BY id")).containsExactly("2", "3");
+    }
+
+    @Test
     @Tag(Tags.NIGHTLY)
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void millionRowsAreUndoneInBoundedMemory() throws Exception {

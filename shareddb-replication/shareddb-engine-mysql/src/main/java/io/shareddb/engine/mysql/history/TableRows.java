@@ -121,6 +121,14 @@ final class TableRows {
         return Long.parseLong(queryValue(sql));
     }
 
+    /** Returns whether {@code key} belongs to this table, and leads from {@code row} to that row itself. */
+    boolean referencesItself(List<@Nullable Object> row, ForeignKey key) throws SQLException {
+        return Quoting.qualified(key.database(), key.table()).equals(sqlName)
+                && queryValue("SELECT (" + quoteAll(key.columns()) + ") = (" + quoteAll(key.parentColumns())
+                                + ") IS TRUE FROM " + sqlName + whereClause(row) + " FOR UPDATE")
+                        .equals("1");
+    }
+
     /** Returns the first value of a query's result, or an empty string if the result has no rows. */
     private String queryValue(String sql) throws SQLException {
         try (Statement statement = connection.createStatement();

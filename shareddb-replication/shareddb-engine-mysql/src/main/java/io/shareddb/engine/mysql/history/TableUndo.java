@@ -509,6 +509,9 @@ final class TableUndo {
                 continue;
             }
             long count = rows.countDependents(row, cascade);
+            if (count > 0 && to == null && rows.referencesItself(row, cascade)) {
+                count--;
+            }
             if (count > 0) {
                 String child = cascade.database() + "." + cascade.table();
                 conflicts.add(conflict(
