@@ -259,6 +259,19 @@ class WebUiIT {
     }
 
     @Test
+    void tableListFindsADatabaseAndHidesTheOthers() {
+        browser.open(pageUrl(cluster.leader().index(), "data"));
+
+        browser.field("Find table").fill("no such name");
+        awaitText("No database or table has this name");
+        assertThat(browser.page().locator(".table-list summary").count()).isZero();
+
+        browser.field("Find table").fill("shop.cust");
+        browser.page().locator(".table-list a:has-text('customers')").waitFor();
+        assertThat(browser.page().locator(".table-list a").count()).isOne();
+    }
+
+    @Test
     void tableListShowsNoRowCountForAView() throws Exception {
         execute("CREATE VIEW shop.everyone AS SELECT * FROM shop.customers");
         try {
