@@ -67,9 +67,10 @@ public final class Previews {
         } else {
             checks.warn(String.format(
                     Locale.ROOT,
-                    "%s is %,d transactions behind. %s keeps serving until it has applied them.",
+                    "%s is %,d transaction%s behind. %s keeps serving until it has caught up.",
                     target.id(),
                     lag,
+                    lag == 1 ? "" : "s",
                     leader));
         }
         return checks.ok("Clients stay connected. Their writes wait until " + target.id() + " has taken over.")

@@ -150,8 +150,12 @@ public record Health(String level, String sentence, String advice) {
                     remarks.add("the leader does not replicate to " + node.id());
                 } else if (!node.hasKind(NodeKind.WITNESS)
                         && (lagTransactions >= LAG_WARNING_TRANSACTIONS || lagSeconds >= LAG_WARNING_SECONDS)) {
-                    remarks.add(
-                            String.format(Locale.ROOT, "%s is %,d transactions behind", node.id(), lagTransactions));
+                    remarks.add(String.format(
+                            Locale.ROOT,
+                            "%s is %,d transaction%s behind",
+                            node.id(),
+                            lagTransactions,
+                            lagTransactions == 1 ? "" : "s"));
                 }
             }
         }

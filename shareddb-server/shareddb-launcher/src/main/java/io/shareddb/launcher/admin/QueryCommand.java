@@ -42,6 +42,9 @@ final class QueryCommand extends ApiCommand {
     /** The time to wait for the first row, in addition to the statement's time limit. */
     private static final Duration FIRST_ROW_GRACE_PERIOD = Duration.ofSeconds(10);
 
+    /** The node loads a backup before the first query of a point in time. */
+    private static final Duration PAST_GRACE_PERIOD = Duration.ofHours(1);
+
     @Parameters(arity = "0..1", paramLabel = "SQL", description = "The statement. Default: standard input.")
     private @Nullable String sql;
 
@@ -108,9 +111,13 @@ final class QueryCommand extends ApiCommand {
         body.put("limit", limit);
         body.put("atSeq", pointInTime == null ? null : OptionValues.restorePoint(cluster, pointInTime));
         body.put("timeoutSeconds", timeoutSeconds);
+        if (pointInTime != null && output.terminal().isStdoutTerminal()) {
+            output.terminal().printToStderr("The first query of a point in time waits until a backup is loaded.");
+        }
+        Duration gracePeriod = pointInTime == null ? FIRST_ROW_GRACE_PERIOD : PAST_GRACE_PERIOD;
         ApiRequest request = ApiRequest.change("POST", "/v1/query", body)
                 .accepting("application/x-ndjson")
-                .withTimeout(FIRST_ROW_GRACE_PERIOD.plusSeconds(timeoutSeconds));
+                .withTimeout(gracePeriod.plusSeconds(timeoutSeconds));
         try (InputStream response = cluster.stream(request)) {
             new ResultPrinter(formulas ? output.allowingFormulas() : output).print(response);
             return ExitCodes.OK;
@@ -120,7 +127,10 @@ final class QueryCommand extends ApiCommand {
             }
             throw e;
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.FAILED, "the result is incomplete: " + FailureText.of(e));
+            throw new CommandException(
+                    ExitCodes.FAILED,
+                    "the result is incomplete: " + FailureText.of(e)
+                            + ". If the node has aborted it, the node's log names the reason.");
         }
     }
 
