@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>No write commits twice. Without {@code TRANSACTION_REPLAY}, no write even runs twice.
  *   <li>A read sees the session's open transaction, its setting and its database.
  *   <li>At the default level, no read on any node misses an acknowledged commit or goes back behind an earlier read.
+ *   <li>While a node has a leader, no login there misses acknowledged DDL.
  *   <li>At the level {@code node}, no read misses a commit that its node has acknowledged.
  *   <li>Each session works again after the faults, and leaves no buffer, timer or backend behind.
  * </ul>
