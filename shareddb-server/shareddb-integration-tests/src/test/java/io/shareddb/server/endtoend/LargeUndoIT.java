@@ -121,8 +121,8 @@ class LargeUndoIT {
     @Test
     @Tag(Tags.BOTH_PRODUCTS)
     void rowThatReferencesItselfConflictsOnlyWithOtherRows() throws Exception {
-        db.execute(
-                "CREATE TABLE t (id INT PRIMARY KEY, root INT, FOREIGN KEY (root) REFERENCES t (id) ON DELETE CASCADE)");
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, root INT,"
+                + " FOREIGN KEY (root) REFERENCES t (id) ON DELETE CASCADE)");
         String mistake = commit("INSERT INTO t VALUES (1, 1), (2, 2)");
         db.execute("INSERT INTO t VALUES (3, 2)");
 
