@@ -16,6 +16,7 @@ import threading
 import time
 import typing
 
+import cpu_split
 import disk
 import report
 import results
@@ -57,13 +58,16 @@ def load_data(family, targets):
 
 def measure_run(family, target, case, seconds):
     port, pids = target.port(), target.system.pids()
+    splits = report.has_cpu_split(case_name(case), target.name)
+    meter = cpu_split.Meter(target.system) if splits else None
     before = cpu_seconds(*pids)
     sample = family.run(port, *case, seconds)
     target.system.catch_up()  # Otherwise the next target would pay for this one's replicas.
     used = cpu_seconds(*pids) - before
+    parts_us = meter.microseconds(sample.transactions) if meter else None
     if target.port() != port:
         raise RuntimeError(f"{target.name}: the leader changed during a measurement")
-    return sample._replace(cpu_ms=used * 1000 / sample.transactions)
+    return sample._replace(cpu_ms=used * 1000 / sample.transactions, parts_us=parts_us)
 
 
 def measure_throughput(family, storage, targets, cases, options):
@@ -89,6 +93,8 @@ def throughput_figures(run, targets, samples):
     for (condition, case, name), rounds in samples.items():
         for metric in "rate", "p99_ms", "cpu_ms":
             yield run.figure(condition, case, name, metric, [getattr(sample, metric) for sample in rounds])
+        for metric in rounds[0].parts_us or ():
+            yield run.figure(condition, case, name, metric, [sample.parts_us[metric] for sample in rounds])
         baseline = name.replace("Shared DB", "Baseline")
         reference = baseline if baseline.startswith("Baseline") and baseline in names else names[0]
         if name != reference:

@@ -380,6 +380,7 @@ class Sample(typing.NamedTuple):
     rate: float  # transactions per second
     p99_ms: float
     cpu_ms: float | None = None  # of all servers for each transaction; a client cannot measure it
+    parts_us: dict | None = None  # the shares of that time, by the metrics of cpu_split.py
 
     @staticmethod
     def of(rate, latencies_ms):

@@ -49,9 +49,13 @@ class SemiSync:
         testbed.wait_for("the replicas", lambda: status(self._source.port, "Rpl_semi_sync_master_clients") == "2")
         self._proxy = HAProxy(testbed, [f"server source {HOST}:{self._source.port}"])
         self.port = self._proxy.port
+        self.nodes = [self._source, *self._replicas]
 
     def pids(self):
-        return [server.pid for server in (self._proxy, self._source, *self._replicas)]
+        return [server.pid for server in (self._proxy, *self.nodes)]
+
+    def leader(self):
+        return self._source
 
     def catch_up(self):
         if (unacknowledged := status(self._source.port, "Rpl_semi_sync_master_no_tx")) != "0":

@@ -216,6 +216,20 @@ def logins(systems: Systems, accounts: int) -> Operation:
                      [Action("SQL", lambda: log_in(systems.node.port))])
 
 
+def branch(systems: Systems, name: str, database: str) -> Operation:
+    """Branches after the last backup, so that the node also replays its history. The baseline loads a dump."""
+    source = str(systems.testbed.directory / "database.sql")
+    systems.program("mariadb-dump", systems.plain.port, database, target=source)
+
+    def delete_branches() -> None:
+        for existing in systems.node.api("/v1/branches")["items"]:
+            systems.cli("branch", "delete", existing["id"], "--yes", "--wait")
+
+    return Operation(
+        name, Action("`mariadb`", lambda: systems.program("mariadb", systems.plain.port, database, source=source)),
+        [Action("API", lambda: systems.operation("/v1/branches", {}), delete_branches)])
+
+
 def on_one_table(systems: Systems, scale: int) -> Iterator[Operation]:
     systems.load(ORDERS.format(ROWS * scale))
     yield export(systems)
@@ -234,6 +248,7 @@ def on_many_tables(systems: Systems, scale: int) -> Iterator[Operation]:
     yield self_check(systems, "Self-check of the tables", [f"tenants.t{number}" for number in range(tables)], accounts)
     yield back_up(systems, "Backup of the tables", "tenants")
     yield restore(systems, "Restore of one of the tables", "tenants.t7")
+    yield branch(systems, "Branch of the tables", "tenants")
 
 
 DATA_SETS = {"rows": on_one_table, "tables": on_many_tables}

@@ -6,6 +6,7 @@ Each benchmark does this after a run with --publish. Run this program after you 
 import fcntl
 from statistics import geometric_mean, median
 
+import cpu_split
 import results
 from disk import LOCAL, SLOW
 from harness import BENCH, CHECKOUT
@@ -24,6 +25,7 @@ WRITES = {"mysql": [f"{name}:{count}" for name in ("insert", "write_only", "read
           "postgresql": ["insert:1", "insert:16", "tpcb-like:1", "tpcb-like:16"],
           "mongodb": ["insert:1", "insert:16"]}
 READS = {"mysql": ["point_select:16"], "postgresql": ["login:1"], "mongodb": ["read:16"]}
+CPU_SPLIT_CASE = "insert:16"
 OPERATIONS = ("Insert", "Login, `SET NAMES`, insert", "`BEGIN`, insert, `COMMIT`", "Query",
               "A read-only transaction with three queries")
 SHORT_CONNECTIONS, QUIET_BLOG_VIEW = "Short connections per second", "WordPress at two views a second"
@@ -48,15 +50,13 @@ SYSTEMS = {("mysql", "Semi-sync"): "Semi-synchronous MariaDB",
 SUMMARY_PEERS = {"mysql": ("Galera", "Galera"), "postgresql": ("Patroni", "Patroni"),
                  "mongodb": ("Replica set", "A replica set")}
 WITHOUT_FAILOVER = ("Semi-sync", ONE_SERVER)
-OPERATION_SCALES, INTERFACES = (1, 10), ("SQL", "API", "CLI")
+OPERATION_SCALES, INTERFACES = (1, 10), ("SQL", "API", "CLI", "UI")
 OUTAGE_SECONDS = 60
 OUTAGE_SYSTEMS = {"MariaDB": "mysql", "MySQL": "mysql", "PostgreSQL": "postgresql", "MongoDB": "mongodb"}
 OUTAGE_PEERS = {"Galera": "mysql", "Patroni": "postgresql"}
 OUTAGE_ROWS = [(title, f"{case}:{OUTAGE_SECONDS}", metric) for title, case, metric in (
-    ("The leader crashes", "crash:leader", "pause_s"),
     ("The network fails, counted from its return", "network-outage:all", "return_s"),
-    ("The leader's machine is lost silently", "lost-machine:leader", "pause_s"),
-    ("Its node starts at a new address, until it serves", "lost-machine:leader", "return_s"),
+    ("A lost leader starts at a new address, until it serves", "lost-machine:leader", "return_s"),
     ("The leader's syncs hang", "hanging-syncs:leader", "pause_s"),
     ("The same, through HAProxy", "hanging-syncs:leader", "haproxy_pause_s"),
     ("The leader's disk freezes", "frozen-disk:leader", "pause_s"),
@@ -72,6 +72,10 @@ OUTAGE_CASES = {case for _, case, _ in OUTAGE_ROWS}
 
 def shown_cases(family):
     return WRITES[family] + READS[family]
+
+
+def has_cpu_split(case, target):
+    return case == CPU_SPLIT_CASE and target in (REFERENCES["mysql"], REFERENCES["postgresql"], *ROLES)
 
 
 def _rounded(value):
@@ -138,6 +142,11 @@ class Cells:
         lasted = metric != "return_s" and figure.median >= OUTAGE_SECONDS - 1
         return "Until the repair" if lasted else _rounded(figure.median) + " s"
 
+    def cpu_time(self, family, target, part):
+        user, kernel = (self._find(THROUGHPUT, family, LOCAL, CPU_SPLIT_CASE, target, cpu_split.metric(part, mode))
+                        for mode in (cpu_split.USER, cpu_split.KERNEL))
+        return f"{user.median:,.0f} + {kernel.median:,.0f}" if user and kernel else ""
+
     def _write_means(self, family, disk, target):
         """Summarizes each round by the geometric mean of the ratios of all write workloads, so that none is omitted."""
         figures = [self._find(THROUGHPUT, family, disk, case, target, RATIO) for case in WRITES[family]]
@@ -191,6 +200,13 @@ def _throughput(cells):
                             *(cells.ratio(THROUGHPUT, family, disk, case, target)
                               for target in ROLES for disk in DISKS)]
                            for family, engine in ENGINES.items() for case in shown_cases(family)])
+
+
+def _cpu_split(cells):
+    columns = [(family, target) for family in ("mysql", "postgresql") for target in (REFERENCES[family], *ROLES)]
+    header = [f"{ENGINES[family]} {ROLES[target]}" if target in ROLES else target for family, target in columns]
+    return _table(["Part", *header], [[title, *(cells.cpu_time(family, target, part) for family, target in columns)]
+                                      for part, title in cpu_split.TITLES.items()])
 
 
 def _current_reads(cells):
@@ -254,7 +270,7 @@ def _fill(page, tables):
 
 def write_pages():
     _fill(BENCH / "README.md", {"systems": _systems, "outages": _outages, "throughput": _throughput,
-                                "current reads": _current_reads, "page time": _page_time,
+                                "cpu split": _cpu_split, "current reads": _current_reads, "page time": _page_time,
                                 "round trips": _round_trips, "operations": _operations})
     _fill(CHECKOUT / "README.md", {"benchmark": _summary})
 
