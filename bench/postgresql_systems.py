@@ -252,7 +252,9 @@ class Family:
     def prepare_fault(system):
         sql(system.port, "DROP TABLE IF EXISTS writes; CREATE TABLE writes (id int PRIMARY KEY)")
         system.catch_up()
-        if isinstance(system, Patroni):  # Otherwise each fault would come just after the leader has renewed its lease.
+        if isinstance(system, Patroni):
+            sql(system.port, "CHECKPOINT")  # A rewound leader needs the WAL since then, which the next one may delete.
+            # Otherwise each fault would come just after the leader has renewed its lease.
             time.sleep(random.uniform(0, PATRONI_LOOP_SECONDS))
 
     @staticmethod
